@@ -26,7 +26,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 22
-      # Without --site, the pages have only relative URLs, so they work under any path.
+      # Without --site, every page works under any path, except that 404.html links to the host's root.
       - run: cargo xtask build --release
       - run: |
           mv dist faultline

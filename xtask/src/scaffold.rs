@@ -36,7 +36,7 @@ pub fn protocol(slug: &str) -> Result<()> {
     fs::write(&lib, updated.context("no protocol list found in crates/protocols/src/lib.rs")?)?;
     println!(
         "  registered it in crates/protocols/src/lib.rs\n\nNext steps:\n\
-        1. Run `cargo test -p faultline-protocols {module}`. It fails because the server doesn't store writes yet.\n\
+        1. Run `cargo xtask test {slug}`. It fails because the server doesn't store writes yet.\n\
         2. Write the roles, messages and rules in {source}, citing the paper's sections.\n\
         3. Add a property for each guarantee, a knob that disables each key rule, and scripts in {scripts}/.\n\
         4. Give it a verdict and an entry in {CONTENT_DIR}/presentations.yaml, and write three dares in {playground}.\n\

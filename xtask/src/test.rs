@@ -58,7 +58,9 @@ enum Part {
     Searches,
     /// (full) The reproductions of published results
     Experiments,
-    /// (full) The release build and its tools, and every test in Chromium, including download sizes and exports
+    /// (full) Clippy and the tests for the programs in tools/
+    Tools,
+    /// (full) The release build, and every test in Chromium, including download sizes and exports
     Release,
     /// (full) Smoke tests of the release build in Firefox and WebKit
     Engines,
@@ -85,8 +87,7 @@ const STEPS: &[Step] = {
         }),
         ("Compiling the native tests", &[Native, Seeds, Plays, Pars, Searches, Experiments], |run| {
             run.start_build(Build::Development)?;
-            run.suite = Suite::build(&[])?;
-            run.suite.retain(|name| name.contains(&run.filter));
+            run.suite = Suite::build(&[])?.filtered(&run.filter);
             Ok(Outcome::Passed)
         }),
         ("Native tests", &[Native], |run| run.suite.run(|test| !test.is_ignored, &[], &mut run.report)),
@@ -103,12 +104,12 @@ const STEPS: &[Step] = {
             run.start_build(Build::Release)?;
             run.suite.run_all_seeds(&mut run.report)
         }),
-        ("All random plays", &[Plays], |run| run.slow_tests("full_plays")),
-        ("Proofs of par", &[Pars], |run| run.slow_tests("full_pars")),
-        ("Long searches", &[Searches], |run| run.slow_tests("full_searches")),
-        ("Experiments", &[Experiments], |run| run.slow_tests("full_experiments")),
+        ("All random plays", &[Plays], |run| run.slow_tests(native::PLAYS)),
+        ("Proofs of par", &[Pars], |run| run.slow_tests(native::PARS)),
+        ("Long searches", &[Searches], |run| run.slow_tests(native::SEARCHES)),
+        ("Experiments", &[Experiments], |run| run.slow_tests(native::EXPERIMENTS)),
         ("The rest of the release build", &[Release, Engines], |run| run.finish_build(Build::Release)),
-        ("The build's tools", &[Release], |run| run.unless_filtered(check_tools)),
+        ("The build's tools", &[Tools], |run| run.unless_filtered(check_tools)),
         ("All tests in Chromium", &[Release], |run| {
             browser::chromium(Build::Release, &run.filter, &mut run.report)
         }),
@@ -239,7 +240,8 @@ mod tests {
 
     #[test]
     fn the_workflows_run_every_part() -> Result<()> {
-        for (file, parts) in [("ci.yml", FIRST_TIER), ("full.yml", Part::value_variants())] {
+        let pull_request = [FIRST_TIER, &[Part::Tools]].concat();
+        for (file, parts) in [("ci.yml", &pull_request[..]), ("full.yml", Part::value_variants())] {
             let workflow = std::fs::read_to_string(shell::root().join(".github/workflows").join(file))?;
             let list =
                 workflow.split("parts: ").nth(1).and_then(|rest| rest.lines().next()).context("no parts")?;

@@ -12,21 +12,14 @@ use crate::web;
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The files and directories that the site is built from.
-const SOURCES: &[&str] = &[
-    "Cargo.toml",
-    "assets",
-    "crates",
-    "docs",
-    "index.html",
-    "locales",
-    "scripts",
-    "src",
-    "style",
-    "xtask/templates",
-];
+const SOURCES: &[&str] =
+    &["Cargo.toml", "assets", "crates", "docs", "index.html", "locales", "scripts", "src", "style", "xtask"];
 
 /// The sources that only the page generator reads, so that changing them needs no compilation.
 const PAGE_SOURCES: &[&str] = &["crates/lessons/content", "docs", "locales", "scripts", "style"];
+
+/// The exceptions among those, which are compiled in.
+const COMPILED_SOURCES: &[&str] = &["crates/lessons/content/plan.txt", "docs/lab-api.md"];
 
 /// The modification time of each source file, by its path within the repository.
 pub type Snapshot = BTreeMap<PathBuf, SystemTime>;
@@ -67,8 +60,8 @@ fn is_source(path: &Path) -> bool {
 fn required_rebuild(old: &Snapshot, new: &Snapshot) -> Option<Rebuild> {
     let changed = old.keys().chain(new.keys()).filter(|path| old.get(*path) != new.get(*path));
     let is_page_source = |path: &PathBuf| {
-        // The lab's reference is compiled into the app.
-        PAGE_SOURCES.iter().any(|source| path.starts_with(source)) && path != "docs/lab-api.md"
+        PAGE_SOURCES.iter().any(|source| path.starts_with(source))
+            && !COMPILED_SOURCES.iter().any(|source| path == *source)
     };
     changed.map(|path| if is_page_source(path) { Rebuild::Pages } else { Rebuild::Everything }).max()
 }
@@ -115,6 +108,7 @@ mod tests {
             Some(Rebuild::Pages)
         );
         assert_eq!(after_saving(&["style/tokens.css", "src/main.rs"]), Some(Rebuild::Everything));
+        assert_eq!(after_saving(&["crates/lessons/content/plan.txt"]), Some(Rebuild::Everything));
         assert_eq!(required_rebuild(&old, &Snapshot::new()), Some(Rebuild::Everything));
         assert!(old.contains_key(Path::new("style/tokens.css")));
         assert!(!old.contains_key(Path::new("crates/protocols/tests/all/main.rs")));

@@ -66,6 +66,7 @@ impl SiteBuild {
 
 impl Drop for SiteBuild {
     fn drop(&mut self) {
+        // Its Cargo then loses its output, and stops after the crates that it's compiling.
         _ = self.process.kill();
         // A package manager shouldn't be interrupted.
         _ = self.wait_for_browser();
@@ -120,7 +121,8 @@ fn playwright(filter: &str) -> Result<Command> {
         .env("FAULTLINE_SITE", SITE_URL)
         .env("FAULTLINE_XTASK", std::env::current_exe()?);
     if !filter.is_empty() {
-        command.args(["--pass-with-no-tests", "--grep", filter]);
+        let escape = |c: char| if r"\^$.*+?()[]{}|/".contains(c) { format!("\\{c}") } else { c.to_string() };
+        command.args(["--pass-with-no-tests", "--grep", &filter.chars().map(escape).collect::<String>()]);
     }
     Ok(command)
 }

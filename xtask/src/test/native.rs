@@ -26,12 +26,20 @@ const CORPUS_VAR: &str = "FAULTLINE_CORPUS";
 /// The environment variable that selects the seeds for fault injection.
 const SEEDS_VAR: &str = "FAULTLINE_SEEDS";
 
-/// An ignored test has one of these in its name, which selects the step that runs it, unless it's marked as optional.
-const MARKERS: [&str; 5] = ["corpus_", "full_plays", "full_pars", "full_searches", "full_experiments"];
+/// The text in the name of an ignored test that selects the step that runs it.
+const MARKERS: [&str; 5] = [CORPUS, PLAYS, PARS, SEARCHES, EXPERIMENTS];
+const CORPUS: &str = "corpus_";
+pub const PLAYS: &str = "full_plays";
+pub const PARS: &str = "full_pars";
+pub const SEARCHES: &str = "full_searches";
+pub const EXPERIMENTS: &str = "full_experiments";
 
 /// The compiled test binaries.
 #[derive(Default)]
-pub struct Suite(Vec<Binary>);
+pub struct Suite {
+    binaries: Vec<Binary>,
+    filter: String,
+}
 
 struct Binary {
     executable: PathBuf,
@@ -80,12 +88,13 @@ impl Suite {
         artifacts::build(&mut command, |artifact| compiled.push(artifact))?;
         compiled.retain(|artifact| artifact.profile.test);
         compiled.sort_by(|a, b| a.manifest_path.cmp(&b.manifest_path));
-        compiled.into_iter().map(Binary::new).collect::<Result<_>>().map(Suite)
+        let binaries = compiled.into_iter().map(Binary::new).collect::<Result<_>>()?;
+        Ok(Suite { binaries, filter: String::new() })
     }
 
-    /// Keeps only the tests whose name passes `keep`.
-    pub fn retain(&mut self, keep: impl Fn(&str) -> bool) {
-        self.0.iter_mut().for_each(|binary| binary.tests.retain(|test| keep(&test.name)));
+    /// Limits every run to the tests whose name contains `filter`.
+    pub fn filtered(self, filter: &str) -> Suite {
+        Suite { filter: filter.to_owned(), ..self }
     }
 
     /// Runs the selected tests with the environment `variables`, even if they're ignored. If any fails, this still runs
@@ -96,10 +105,12 @@ impl Suite {
         variables: &[(&str, &str)],
         report: &mut Report,
     ) -> Result<Outcome> {
-        let queue = Mutex::new(self.0.iter().filter(|binary| binary.tests.iter().any(&select)));
+        ensure!(self.binaries.iter().flat_map(|binary| &binary.tests).any(&select), "this step has no tests");
+        let select = |test: &Test| select(test) && test.name.contains(&self.filter);
+        let queue = Mutex::new(self.binaries.iter().filter(|binary| binary.tests.iter().any(select)));
         let next = || queue.lock().ok()?.next();
         let work = || {
-            std::iter::from_fn(next).map(|binary| binary.run(&select, variables)).collect::<Result<Vec<_>>>()
+            std::iter::from_fn(next).map(|binary| binary.run(select, variables)).collect::<Result<Vec<_>>>()
         };
         // A second binary uses the cores that the first leaves idle while its last tests finish.
         let (first, second) = thread::scope(|scope| {
@@ -110,7 +121,7 @@ impl Suite {
         let (count, failed) = (results.len(), results.iter().filter(|result| !result.passed).count());
         report.add_tests(results);
         ensure!(failed == 0, "{failed} of {count} tests failed");
-        Ok(if count == 0 { Outcome::Skipped("no tests are selected".to_owned()) } else { Outcome::Passed })
+        Ok(if count == 0 { Outcome::Skipped("filtered out".to_owned()) } else { Outcome::Passed })
     }
 
     /// Runs the tests that read third-party histories and logs, or skips them if no corpus is configured.
@@ -121,7 +132,7 @@ impl Suite {
         // Tests run in their crate's directory, so a relative path wouldn't resolve.
         let corpus =
             fs::canonicalize(corpus).with_context(|| format!("{CORPUS_VAR} must name a directory"))?;
-        self.run(|test| test.name.contains("corpus_"), &[(CORPUS_VAR, &corpus.to_string_lossy())], report)
+        self.run(|test| test.name.contains(CORPUS), &[(CORPUS_VAR, &corpus.to_string_lossy())], report)
     }
 
     /// Runs fault injection with all of its seeds.
