@@ -18,16 +18,16 @@ const TARGET: &str = "wasm32-unknown-unknown";
 
 const DEVELOPMENT_STAGES: &[Stage] = &[
     Stage { name: "Downloading crates", typical_seconds: 10.0 },
-    Stage { name: "Compiling the app", typical_seconds: 330.0 },
-    Stage { name: "Generating bindings", typical_seconds: 20.0 },
-    Stage { name: "Generating pages and pictures", typical_seconds: 20.0 },
+    Stage { name: "Compiling the app", typical_seconds: 440.0 },
+    Stage { name: "Generating bindings", typical_seconds: 30.0 },
+    Stage { name: "Generating pages and pictures", typical_seconds: 30.0 },
 ];
 
 const RELEASE_STAGES: &[Stage] = &[
     Stage { name: "Downloading crates", typical_seconds: 10.0 },
-    Stage { name: "Compiling the app", typical_seconds: 540.0 },
-    Stage { name: "Generating bindings and splitting the app", typical_seconds: 150.0 },
-    Stage { name: "Generating pages, pictures and solutions", typical_seconds: 240.0 },
+    Stage { name: "Compiling the app", typical_seconds: 840.0 },
+    Stage { name: "Generating bindings and splitting the app", typical_seconds: 280.0 },
+    Stage { name: "Generating pages, pictures and solutions", typical_seconds: 180.0 },
 ];
 
 /// The arguments of `cargo xtask build`.
