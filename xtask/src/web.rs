@@ -11,10 +11,8 @@ use anyhow::{Context, Result, bail};
 
 use crate::pages::{self, Generator};
 use crate::progress::{Progress, Stage};
-use crate::setup::{self, Tool};
+use crate::setup::{self, TARGET, Tool};
 use crate::shell::{self, cargo, in_ci, program, remove_dir, root, target_dir, which};
-
-const TARGET: &str = "wasm32-unknown-unknown";
 
 const DEVELOPMENT_STAGES: &[Stage] = &[
     Stage { name: "Downloading crates", typical_seconds: 10.0 },

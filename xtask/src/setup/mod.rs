@@ -16,6 +16,9 @@ use crate::shell::{
     binaryen_dir, build_tool, capture, cargo, program, root, run, target_dir, tools_dir, which,
 };
 
+/// The target that the app is compiled for.
+pub const TARGET: &str = "wasm32-unknown-unknown";
+
 /// A tool that a command depends on.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Tool {
@@ -75,7 +78,6 @@ fn report_installing(name: &str, purpose: &str) {
 }
 
 fn install_wasm_target() -> Result<()> {
-    const TARGET: &str = "wasm32-unknown-unknown";
     let lib_dir = capture(program("rustc").args(["--print", "target-libdir", "--target", TARGET]));
     if lib_dir.is_some_and(|dir| Path::new(&dir).is_dir()) {
         return Ok(());
