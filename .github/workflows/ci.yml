@@ -21,7 +21,7 @@ jobs:
     if: github.ref != 'refs/heads/main'
     uses: ./.github/workflows/test.yml
     with:
-      parts: '["lint", "native", "browser", "tools"]'
+      parts: '["lint,native", "browser", "tools"]'
 
   full:
     if: github.ref == 'refs/heads/main'

@@ -1,6 +1,7 @@
 //! Runs a Cargo build and reads what it has compiled.
 
-use std::io::{BufRead, BufReader};
+use std::collections::BTreeSet;
+use std::io::{BufRead, BufReader, IsTerminal};
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
@@ -30,11 +31,35 @@ pub struct Profile {
     pub test: bool,
 }
 
-/// Runs `cargo`, and calls `on_artifact` as each crate is finished. The compiler's errors are printed as usual.
-pub fn build(cargo: &mut Command, on_artifact: impl FnMut(Artifact)) -> Result<()> {
-    let mut child = spawn(cargo.arg("--message-format=json-render-diagnostics").stdout(Stdio::piped()))?;
+#[derive(Deserialize)]
+#[serde(tag = "reason", rename_all = "kebab-case")]
+enum Message {
+    CompilerArtifact(Artifact),
+    CompilerMessage { message: Diagnostic },
+}
+
+#[derive(Deserialize)]
+struct Diagnostic {
+    rendered: String,
+}
+
+/// Runs `cargo`, and calls `on_artifact` as each crate is finished. Prints the compiler's errors and warnings, and
+/// returns their number. Cargo repeats those of crates that are up to date.
+pub fn build(cargo: &mut Command, mut on_artifact: impl FnMut(Artifact)) -> Result<usize> {
+    let format = if std::io::stderr().is_terminal() { "json-diagnostic-rendered-ansi" } else { "json" };
+    let mut child = spawn(cargo.args(["--message-format", format]).stdout(Stdio::piped()))?;
     let lines = BufReader::new(child.stdout.take().context("Cargo has no output")?).lines();
-    lines.map_while(Result::ok).filter_map(|line| serde_json::from_str(&line).ok()).for_each(on_artifact);
+    // A library and its unit tests have the same warnings.
+    let mut printed = BTreeSet::new();
+    for message in lines.map_while(Result::ok).filter_map(|line| serde_json::from_str(&line).ok()) {
+        match message {
+            Message::CompilerArtifact(artifact) => on_artifact(artifact),
+            Message::CompilerMessage { message } if printed.insert(message.rendered.clone()) => {
+                eprint!("{}", message.rendered);
+            }
+            Message::CompilerMessage { .. } => {}
+        }
+    }
     ensure!(child.wait()?.success(), "compilation failed; see the errors above");
-    Ok(())
+    Ok(printed.len())
 }

@@ -81,15 +81,16 @@ const STEPS: &[Step] = {
             check(cargo().args(["fmt", "--all", "--check"])).context("run `cargo fmt --all`")
         }),
         ("Project lints", &[Lint], |_| tidy::run().map(|()| Outcome::Passed)),
-        ("Clippy", &[Lint], |run| {
-            run.start_build(Build::Development)?;
-            clippy(&mut workspace_command("clippy"))
-        }),
-        ("Compiling the native tests", &[Native, Seeds, Plays, Pars, Searches, Experiments], |run| {
-            run.start_build(Build::Development)?;
-            run.suite = Suite::build(&[])?.filtered(&run.filter);
-            Ok(Outcome::Passed)
-        }),
+        (
+            "Compiling the native tests with Clippy",
+            &[Lint, Native, Seeds, Plays, Pars, Searches, Experiments],
+            |run| {
+                run.start_build(Build::Development)?;
+                run.suite = Suite::build(&[])?.filtered(&run.filter);
+                ensure!(run.suite.warning_count == 0 || !run.includes(&[Lint]), "see the warnings above");
+                Ok(Outcome::Passed)
+            },
+        ),
         ("Native tests", &[Native], |run| run.suite.run(|test| !test.is_ignored, &[], &mut run.report)),
         ("Doctests", &[Native], |run| {
             run.unless_filtered(|| check(workspace_command("test").args(["--quiet", "--doc"])))
@@ -212,12 +213,14 @@ fn update(target: &str, filter: &str, variable: &str) -> Result<()> {
 }
 
 /// Creates a Cargo command for all packages but the tools. Selecting the same ones everywhere gives their dependencies
-/// the same features, so that nothing is compiled twice.
+/// the same features, so that nothing is compiled twice. Clippy's driver is also a whole compiler, so using it for our
+/// crates lints them without a pass of their own.
 fn workspace_command(subcommand: &str) -> Command {
     let mut command = cargo();
     command
         .args([subcommand, "--locked", "--workspace"])
-        .args(TOOL_PACKAGES.map(|name| format!("--exclude={name}")));
+        .args(TOOL_PACKAGES.map(|name| format!("--exclude={name}")))
+        .env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
     command
 }
 
@@ -225,12 +228,11 @@ fn check(command: &mut Command) -> Result<Outcome> {
     shell::run(command).map(|()| Outcome::Passed)
 }
 
-fn clippy(command: &mut Command) -> Result<Outcome> {
-    check(command.args(["--all-targets", "--", "-D", "warnings"]))
-}
-
 fn check_tools() -> Result<Outcome> {
-    clippy(cargo().args(["clippy", "--quiet"]).args(TOOL_PACKAGES.map(|name| format!("--package={name}"))))?;
+    let packages = TOOL_PACKAGES.map(|name| format!("--package={name}"));
+    check(
+        cargo().args(["clippy", "--quiet", "--all-targets"]).args(packages).args(["--", "-D", "warnings"]),
+    )?;
     check(cargo().args(["test", "--quiet", "--profile=tools", "--package=faultline-split"]))
 }
 

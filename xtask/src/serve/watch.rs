@@ -48,13 +48,14 @@ pub fn snapshot() -> Snapshot {
     files
 }
 
-/// Returns `false` for tests, golden scripts and editors' temporary files.
+/// Returns `false` for tests, editors' temporary files, and the golden scripts that no experiment compiles in.
 fn is_source(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     !(name == "tests"
         || name.starts_with(['.', '#'])
         || name.ends_with('~')
-        || path == "crates/protocols/scripts")
+        || path.ancestors().nth(2) == Some("crates/protocols/scripts".as_ref())
+            && !name.starts_with("figure-8"))
 }
 
 fn required_rebuild(old: &Snapshot, new: &Snapshot) -> Option<Rebuild> {
@@ -112,5 +113,7 @@ mod tests {
         assert_eq!(required_rebuild(&old, &Snapshot::new()), Some(Rebuild::Everything));
         assert!(old.contains_key(Path::new("style/tokens.css")));
         assert!(!old.contains_key(Path::new("crates/protocols/tests/all/main.rs")));
+        let is_watched = |script| old.contains_key(&Path::new("crates/protocols/scripts/raft").join(script));
+        assert!(is_watched("figure-8.txt") && !is_watched("longest-log.txt"));
     }
 }

@@ -39,6 +39,8 @@ pub const EXPERIMENTS: &str = "full_experiments";
 pub struct Suite {
     binaries: Vec<Binary>,
     filter: String,
+    /// The number of warnings from the compiler and Clippy.
+    pub warning_count: usize,
 }
 
 struct Binary {
@@ -74,22 +76,22 @@ struct Event {
 }
 
 impl Suite {
-    /// Compiles the integration tests named in `targets`, or all tests if it's empty. Fails if an ignored test belongs to
+    /// Compiles and lints the integration tests named in `targets`, or all tests if it's empty. Fails if an ignored test belongs to
     /// neither tier.
     pub fn build(targets: &[&str]) -> Result<Suite> {
         let (mut command, mut compiled) = (workspace_command("build"), vec![]);
         if targets.is_empty() {
-            command.arg("--tests");
+            command.args(["--tests", "--examples"]);
         } else {
             // Cargo compiles syn differently if only macros use it, and then everything that depends on a macro too.
             // `generate` uses it directly, so including that test keeps the engine from being compiled a second time.
             command.args(targets.iter().chain(&["generate"]).map(|name| format!("--test={name}")));
         }
-        artifacts::build(&mut command, |artifact| compiled.push(artifact))?;
+        let warning_count = artifacts::build(&mut command, |artifact| compiled.push(artifact))?;
         compiled.retain(|artifact| artifact.profile.test);
         compiled.sort_by(|a, b| a.manifest_path.cmp(&b.manifest_path));
         let binaries = compiled.into_iter().map(Binary::new).collect::<Result<_>>()?;
-        Ok(Suite { binaries, filter: String::new() })
+        Ok(Suite { binaries, filter: String::new(), warning_count })
     }
 
     /// Limits every run to the tests whose name contains `filter`.

@@ -26,6 +26,7 @@ pub fn run(release: bool, progress: &Progress) -> Result<()> {
             if artifact.fresh { progress.skip(share) } else { progress.advance(share) }
         }
     })
+    .map(drop)
 }
 
 /// Returns the relative cost of compiling each package, by the name of its crate.
