@@ -1,8 +1,8 @@
-//! Residue, traffic, and delay of rumor mongering (Demers et al., Tables 1 and 2).
+//! Residue, traffic, and delay of rumor mongering (Demers et al., Tables 1 to 3).
 
 use faultline_sim::EventKind;
 
-use crate::harness::{infection_round, start_epidemic};
+use crate::harness::{infection_round, rule_id, start_epidemic};
 use crate::{
     Arm, Axis, Claim, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial,
     Unit,
@@ -30,6 +30,12 @@ const TABLE_2: ClaimTemplate = ClaimTemplate {
     citation: "Demers et al. 1987 §1.4, Table 2",
 };
 
+const TABLE_3: ClaimTemplate = ClaimTemplate {
+    reference: "rumor-pull-counter",
+    citation: "Demers et al. 1987 §1.4, Table 3",
+    ..TABLE_1
+};
+
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "gossip-residue",
     protocol: "gossip",
@@ -37,7 +43,8 @@ pub static EXPERIMENT: Experiment = Experiment {
     description: "An update starts at one of 1,000 sites. In each synchronous round, every infective site pushes it to \
             a random peer. With feedback and a counter, a site stops after k consecutive contacts that already \
             had the update before the round. In the blind, coin variant, it stops with probability 1/k after \
-            each contact. Residue is the fraction of sites that never receive the update, and traffic is the \
+            each contact. With pull, every site asks a random peer instead, and a counter changes once per \
+            round: it’s reset if any recipient needed the update. Residue is the fraction of sites that never receive the update, and traffic is the \
             number of updates sent per site. The last round is when the final infection occurs; for blind \
             k = 1, its standard deviation is 20 rounds.",
     source: "Demers et al.: Epidemic Algorithms for Replicated Database Maintenance. PODC 1987",
@@ -52,6 +59,9 @@ pub static EXPERIMENT: Experiment = Experiment {
         Arm::new("blind, coin, k = 3"),
         Arm::new("blind, coin, k = 4"),
         Arm::new("blind, coin, k = 5"),
+        Arm::new("pull, feedback, counter, k = 1"),
+        Arm::new("pull, feedback, counter, k = 2"),
+        Arm::new("pull, feedback, counter, k = 3"),
     ],
     measures: &["residue", "traffic", "round of the last infection"],
     trials: 200,
@@ -90,6 +100,12 @@ pub static EXPERIMENT: Experiment = Experiment {
         TABLE_2.claim("blind, k = 3: traffic", "2.82", 2.82, |results| mean_traffic(results, 7)),
         TABLE_2.claim("blind, k = 4: traffic", "3.91", 3.91, |results| mean_traffic(results, 8)),
         TABLE_2.claim("blind, k = 5: traffic", "4.95", 4.97, |results| mean_traffic(results, 9)),
+        pull_claim(0.0064, "pull, k = 1: residue", "3.1%", 0.0318, |results| mean_residue(results, 10)),
+        pull_claim(0.0008, "pull, k = 2: residue", "0.058%", 5.8e-4, |results| mean_residue(results, 11)),
+        pull_claim(0.000_06, "pull, k = 3: residue", "0.0004%", 4e-6, |results| mean_residue(results, 12)),
+        TABLE_3.claim("pull, k = 1: traffic", "2.70", 2.70, |results| mean_traffic(results, 10)),
+        TABLE_3.claim("pull, k = 2: traffic", "4.49", 4.49, |results| mean_traffic(results, 11)),
+        TABLE_3.claim("pull, k = 3: traffic", "6.09", 6.09, |results| mean_traffic(results, 12)),
         last_round_claim((TABLE_1, 1.2), "feedback, k = 1: last round", "16.8", 16.9, |results| {
             mean_last_round(results, 0)
         }),
@@ -135,6 +151,19 @@ const fn residue_claim(
     table.within(0.1 * expected).claim(label, printed, expected, measured)
 }
 
+/// Creates a claim about the residue with pull, whose standard deviation across runs is `std_dev` in an independent
+/// simulation. Most runs miss so few sites that a relative tolerance would mean nothing.
+const fn pull_claim(
+    std_dev: f64,
+    label: &'static str,
+    printed: &'static str,
+    expected: f64,
+    measured: fn(&Results) -> f64,
+) -> Claim {
+    let template = ClaimTemplate { tolerance: Tolerance::Mean(std_dev), unit: Unit::Fraction, ..TABLE_3 };
+    template.claim(label, printed, expected, measured)
+}
+
 fn mean_residue(results: &Results, arm: usize) -> f64 {
     results.measure(arm, RESIDUE).mean()
 }
@@ -163,16 +192,23 @@ fn mean_last_round(results: &Results, arm: usize) -> f64 {
 
 fn spread_rumor(trial: &Trial<'_>) -> Vec<f64> {
     let k = (trial.arm % 5 + 1).to_string();
-    let (stop, feedback) = if trial.arm < 5 { ("counter", "on") } else { ("coin", "off") };
-    let mut world = start_epidemic(trial, SITES, &[("stop", stop), ("feedback", feedback), ("k", &k)]);
+    let (mode, stop, feedback) =
+        [("push", "counter", "on"), ("push", "coin", "off"), ("pull", "counter", "on")][trial.arm / 5];
+    let knobs = [("mode", mode), ("stop", stop), ("feedback", feedback), ("k", &k)];
+    let mut world = start_epidemic(trial, SITES, &knobs);
     let mut infected = vec![false; usize::from(SITES)];
     infected[0] = true;
     let (mut pushes, mut last_round) = (0_u32, 0.0);
-    // The event queue drains once every site has lost interest.
-    while let Some(event) = world.step() {
+    let mut infective = 1;
+    // With push, the event queue drains once every site has lost interest. With pull, sites keep asking.
+    while (mode == "push" || infective > 0)
+        && let Some(event) = world.step()
+    {
+        infective -= i32::from(rule_id(world.as_ref(), &event) == "lose-interest");
         pushes += u32::from(event.kind == EventKind::Delivered && event.variant == "Push");
         if let Some(round) = infection_round(world.as_ref(), &event) {
             infected[event.node.index()] = true;
+            infective += 1;
             last_round = round;
         }
     }

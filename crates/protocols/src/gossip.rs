@@ -11,7 +11,8 @@
 //! which an old copy would resurrect the key.
 //!
 //! Rounds are synchronous, as in the paper's tables. A site starts spreading an update in the round after it
-//! receives it, and every contact that delivers the update during the first round counts as useful.
+//! receives it, and every contact that delivers the update during the first round counts as useful. With
+//! pull, a site may answer several requests in a round, and they count as one contact (§1.4, Table 3).
 
 mod anti_entropy;
 mod display;
@@ -208,6 +209,9 @@ pub struct Gossip {
     pub store: SortedMap<Key, Entry>,
     /// The hot rumors, each with its count of unnecessary contacts.
     pub hot: SortedMap<Key, u64>,
+    /// With pull, the rumors that got feedback in this round, and whether any recipient needed them.
+    #[serde(skip_serializing_if = "SortedMap::is_empty")]
+    pub needed: SortedMap<Key, bool>,
     /// The number of rounds started.
     pub round: u64,
     /// The number of updates sent (*traffic* in the paper).

@@ -9,11 +9,14 @@ use super::{
 
 const COIN: Purpose = Purpose::new("gossip coin");
 
+fn pulls(cx: &Ctx<'_>) -> bool {
+    matches!(cx.params().mode, Mode::Pull | Mode::PushPull)
+}
+
 impl Gossip {
     /// Schedules the next round for the next multiple of the round length, unless there is nothing to do.
     pub(super) fn schedule_round(&self, cx: &mut Ctx<'_>) {
-        let pulls = matches!(cx.params().mode, Mode::Pull | Mode::PushPull);
-        if pulls || !self.hot.is_empty() {
+        if pulls(cx) || !self.hot.is_empty() {
             let round = cx.params().round.0;
             cx.set_timer(Timer::Round, Duration(round - cx.monotonic_time().0 % round));
         }
@@ -30,6 +33,11 @@ impl Gossip {
             Mode::Pull => PULL,
             Mode::PushPull | Mode::Off => PUSH_PULL,
         });
+        for (key, was_needed) in std::mem::take(&mut self.needed) {
+            if !was_needed {
+                self.count_unnecessary_contact(key, cx);
+            }
+        }
         for _ in 0..cx.params().fan_out {
             let Some(partner) = Gossip::random_partner(cx) else { return };
             match mode {
@@ -120,9 +128,12 @@ impl Gossip {
     pub(super) fn on_feedback(&mut self, feedback: &[(Key, bool)], cx: &mut Ctx<'_>) {
         cx.because(USELESS);
         for &(key, already_known) in feedback {
-            if already_known {
+            if pulls(cx) {
+                *self.needed.entry(key).or_default() |= !already_known;
+            } else if already_known {
                 self.count_unnecessary_contact(key, cx);
-            } else if let Some(count) = self.hot.get_mut(&key) {
+            }
+            if !already_known && let Some(count) = self.hot.get_mut(&key) {
                 cx.because(USEFUL);
                 *count = 0;
             }

@@ -163,6 +163,7 @@ impl Gossip {
         self.updated_at = DisplayOnly(cx.monotonic_time());
         if cx.params().mode != Mode::Off {
             self.hot.insert(key, 0);
+            self.needed.remove(&key);
             self.schedule_round(cx);
         }
         cx.persist(self.disk());
