@@ -7,6 +7,7 @@ mod tree;
 use std::ops::Range;
 
 use faultline_i18n::tr;
+use faultline_system::file::yaml_options;
 use serde_json::Value;
 
 use self::tree::{Entry, Node, Shape};
@@ -34,7 +35,7 @@ const ORDER: [&str; 14] = [
 
 /// Returns the data in `text` as it's written, without defaults, or null if there is a syntax error.
 pub fn read(text: &str) -> Value {
-    serde_saphyr::from_str(text).unwrap_or_default()
+    serde_saphyr::from_str_with_options(text, yaml_options()).unwrap_or_default()
 }
 
 /// Returns the value at `path`, or null if there is none.

@@ -4,8 +4,8 @@
 
 use faultline_i18n::tr;
 use faultline_model::{Duration, ParamField};
-use faultline_system::SystemFile;
 use faultline_system::live::Injection;
+use faultline_system::{System, SystemFile};
 use serde_json::Value;
 
 use crate::document::{self, APPEND, flow, lookup, scalar, set};
@@ -295,4 +295,24 @@ pub fn schedule(text: &str, file: &SystemFile, injections: &[Injection]) -> Resu
         end = end.max(at + length.unwrap_or_default() + AFTERMATH);
     }
     if end > file.duration.0 { set(&text, &["duration"], Some(&end.format())) } else { Ok(text) }
+}
+
+/// Checks the result of editing `before`, and removes the settings that the edit has left without an effect, such as
+/// `backoff` once there are no retries. Returns the text, and the reason for each removal.
+///
+/// # Errors
+///
+/// Fails if the text is invalid, or if the edit itself has no effect.
+pub fn tidy(before: &str, mut text: String) -> Result<(String, Vec<String>), String> {
+    let mut reasons = vec![];
+    while let Err(error) = System::parse(&text) {
+        let reason = error.message.replace('`', "");
+        let path: Vec<&str> = error.path.split('.').collect();
+        let cleared = clear(&text, &path).ok().filter(|cleared| error.is_ignored_setting && *cleared != text);
+        text = cleared
+            .filter(|cleared| document::read(cleared) != document::read(before))
+            .ok_or(reason.clone())?;
+        reasons.push(reason);
+    }
+    Ok((text, reasons))
 }

@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 pub use self::components::*;
-pub use self::error::FileError;
 pub(crate) use self::error::from_yaml;
+pub use self::error::{FileError, yaml_options};
 pub use self::values::{Int, Number, Period, Text};
 use crate::flow;
 
@@ -150,7 +150,7 @@ mapping! {
         goodput: Option<Number> = None,
         /// The maximum share of reads that miss a write which was acknowledged before they began.
         stale_reads: Option<Text<Probability>> = None,
-        /// The maximum number of acknowledged writes that a failover discards or a queue gives up on.
+        /// The maximum number of acknowledged writes that a failover discards, or that a queue gives up on unapplied.
         lost_writes: Option<Int<0, 1_000_000_000>> = None,
         /// The maximum number of times that a write is applied again.
         duplicate_effects: Option<Int<0, 1_000_000_000>> = None,
@@ -167,6 +167,29 @@ const SECTIONS: [&str; 6] = ["clients", "balancers", "services", "caches", "queu
 impl SystemFile {
     /// The maximum size of a file, which is what a share link can hold.
     pub const MAX_BYTES: usize = faultline_sim::Run::MAX_VALUE_BYTES;
+
+    /// Checks the numbers of things, which bound the work of every later check.
+    pub(crate) fn check_size(&self) -> Result<(), FileError> {
+        let calls = (self.clients.values().map(|it| it.calls.len()))
+            .chain(self.balancers.values().map(|it| it.calls.len()))
+            .chain(self.services.values().map(|it| it.calls.len()))
+            .chain(self.caches.values().map(|it| it.calls.len()))
+            .chain(self.queues.values().map(|it| it.calls.len()));
+        let sets = self.faults.iter().filter(|fault| fault.set.is_some());
+        for (path, count, max, noun) in [
+            ("", calls.sum(), 500, "calls"),
+            ("clients", self.clients.values().map(|it| it.mix.len()).sum(), 100, "request types"),
+            ("clients", self.clients.values().map(|it| it.profile.len()).sum(), 500, "points in profiles"),
+            ("zones", self.zones.len(), 16, "zones"),
+            ("faults", sets.count(), 50, "`set` faults"),
+            ("faults", self.faults.len(), 200, "faults"),
+        ] {
+            if count > max {
+                return Err(FileError::at(path, format!("a system can have at most {max} {noun}")));
+            }
+        }
+        Ok(())
+    }
 
     /// Returns the file format's JSON Schema.
     pub fn schema() -> Value {

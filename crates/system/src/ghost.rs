@@ -48,8 +48,10 @@ pub(crate) enum Observation {
     Span(u64, Span),
     /// A queue finished a message this long after accepting it.
     Consumed(Duration),
-    /// A queue gave up on a message.
-    Discarded,
+    /// A queue gave up on a message, which may be a write.
+    Discarded(Option<Effect>),
+    /// A queued write was committed by a database, accepted by another queue, or finished by its consumer.
+    Applied(Effect),
     Committed {
         shard: NodeId,
         version: u64,
@@ -178,7 +180,8 @@ impl Ghost {
             }
             Observation::Span(request, span) => self.traces.add(request, span),
             Observation::Consumed(delay) => self.longest_queue_delay = self.longest_queue_delay.max(delay),
-            Observation::Discarded => self.audit.lost_writes += 1,
+            Observation::Discarded(write) => self.audit.discard(write),
+            Observation::Applied(write) => self.audit.apply(write),
             Observation::Committed { shard, version, effect } => self.audit.commit(shard, version, effect),
             Observation::Acknowledged { shard, version } => self.audit.acknowledge(shard, version),
             Observation::Promoted { shard, survived, start } => self.audit.promote(shard, survived, start),

@@ -69,12 +69,13 @@ struct Visit {
 ///
 /// Fails if there are no spans, or the model exceeds a limit of [`System`].
 pub fn import(traces: &[Trace]) -> Result<Import, FileError> {
-    let mut observed: BTreeMap<String, Observed> = BTreeMap::new();
-    traces.iter().for_each(|trace| observe(trace, &mut observed));
-    let requests: u64 = observed.values().map(|component| component.entries).sum();
+    let (mut observed, mut names) = (BTreeMap::new(), Names::default());
+    traces.iter().for_each(|trace| observe(trace, &mut observed, &mut names));
+    let requests: u64 = observed.values().map(|component: &Observed| component.entries).sum();
     let mut builder = Builder {
         observed: &observed,
         requests,
+        names,
         file: SystemFile::default(),
         guesses: vec![],
         done: BTreeSet::new(),
@@ -82,10 +83,8 @@ pub fn import(traces: &[Trace]) -> Result<Import, FileError> {
     for (name, component) in observed.iter().filter(|(_, component)| component.entries > 0) {
         let rate = Some(Number(RATE * component.entries as f64 / requests as f64));
         let call = Call { to: name.clone(), timeout: Some(Period(Duration::secs(30))), ..Call::default() };
-        builder
-            .file
-            .clients
-            .insert(format!("{name}-users"), Clients { rate, calls: vec![call], ..Clients::default() });
+        let clients = Clients { rate, calls: vec![call], ..Clients::default() };
+        builder.file.clients.insert(builder.names.get(name, "-users"), clients);
         builder.add(&mut vec![name]);
     }
     let mut guesses = vec![
@@ -103,31 +102,51 @@ pub fn import(traces: &[Trace]) -> Result<Import, FileError> {
     Ok(Import { system: System::new(builder.file)?, guesses })
 }
 
-/// Turns any text into a component name, with room for a suffix.
-fn component_name(text: &str) -> String {
-    let words = text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-    let name = words.collect::<Vec<_>>().join("-").to_ascii_lowercase();
-    let prefix = if name.starts_with(|c: char| c.is_ascii_lowercase()) { "" } else { "s" };
-    prefix.chars().chain(name.chars()).take(26).collect()
+/// The component name of everything seen or generated so far. No two things share one.
+#[derive(Default)]
+struct Names {
+    by_origin: BTreeMap<(String, &'static str), String>,
+    /// The number of things that wanted each name.
+    claims: BTreeMap<String, u32>,
+}
+
+impl Names {
+    /// Returns the name for any text, or with a `suffix`, for a component that is generated to go with it.
+    fn get(&mut self, text: &str, suffix: &'static str) -> String {
+        let unique = || {
+            let words = text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+            let stem = words.collect::<Vec<_>>().join("-").to_ascii_lowercase();
+            let prefix = if stem.starts_with(|c: char| c.is_ascii_lowercase()) { "" } else { "s" };
+            let wanted = prefix.chars().chain(stem.chars()).take(26).collect::<String>() + suffix;
+            let mut name = wanted.clone();
+            while self.claims.contains_key(&name) {
+                let count = self.claims.entry(wanted.clone()).and_modify(|count| *count += 1).or_default();
+                let number = format!("-{count}");
+                name = wanted.chars().take(32 - number.len()).chain(number.chars()).collect();
+            }
+            self.claims.insert(name.clone(), 1);
+            name
+        };
+        self.by_origin.entry((text.to_lowercase(), suffix)).or_insert_with(unique).clone()
+    }
 }
 
 /// Returns the name of an uninstrumented target of a span, and whether it's a database.
-fn external_target(span: &Span) -> Option<(String, bool)> {
+fn external_target(span: &Span) -> Option<(&str, bool)> {
     let attribute = |keys: &[&str]| span.attributes.iter().find(|(key, _)| keys.contains(&key.as_str()));
     let database = attribute(&["db.system", "db.system.name", "db.type"]);
     let (_, name) = database.or_else(|| attribute(&["peer.service"]).filter(|_| span.kind == "client"))?;
-    Some((component_name(name), database.is_some()))
-        .filter(|(name, _)| *name != component_name(&span.service))
+    (!name.eq_ignore_ascii_case(&span.service)).then_some((name, database.is_some()))
 }
 
-fn observe(trace: &Trace, observed: &mut BTreeMap<String, Observed>) {
+fn observe(trace: &Trace, observed: &mut BTreeMap<String, Observed>, names: &mut Names) {
     let time = |span: &Span| span.start..span.start.saturating_add(span.duration);
     let mut visits: Vec<Visit> = vec![];
     // The current span's ancestors, each with the index of the visit that it belongs to.
     let mut ancestors: Vec<(&Span, usize)> = vec![];
     for (index, span) in trace.spans.iter().enumerate() {
         ancestors.truncate(span.depth.into());
-        let name = component_name(&span.service);
+        let name = names.get(&span.service, "");
         let visit = match ancestors.last() {
             Some(&(_, visit)) if visits[visit].name == name => visit,
             parent => {
@@ -145,7 +164,8 @@ fn observe(trace: &Trace, observed: &mut BTreeMap<String, Observed>) {
             }
         };
         let is_leaf = trace.spans.get(index + 1).is_none_or(|next| next.depth <= span.depth);
-        if let Some((name, is_database)) = external_target(span).filter(|_| is_leaf) {
+        if let Some((target, is_database)) = external_target(span).filter(|_| is_leaf) {
+            let name = names.get(target, "");
             observed.entry(name.clone()).or_default().is_database |= is_database;
             visits[visit].calls.push((name.clone(), time(span), false));
             visits.push(Visit { name, time: time(span), calls: vec![] });
@@ -174,6 +194,7 @@ struct Builder<'a> {
     observed: &'a BTreeMap<String, Observed>,
     /// The number of root spans.
     requests: u64,
+    names: Names,
     file: SystemFile,
     guesses: Vec<String>,
     done: BTreeSet<&'a String>,
@@ -234,7 +255,7 @@ impl<'a> Builder<'a> {
 
     fn add_queue(&mut self, consumer: &str) -> String {
         let (name, calls) =
-            (format!("{consumer}-queue"), vec![Call { to: consumer.to_owned(), ..Call::default() }]);
+            (self.names.get(consumer, "-queue"), vec![Call { to: consumer.to_owned(), ..Call::default() }]);
         if self.file.queues.insert(name.clone(), Queue { calls, ..Queue::default() }).is_none() {
             self.guesses.push(format!("{name} has the default workers and redelivery timeout."));
         }

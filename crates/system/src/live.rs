@@ -272,7 +272,10 @@ impl State {
                 (vec![node.index()], FaultKind::Fail, operation == "fail")
             }
             Action::Partition(groups) => {
-                (groups[0].iter().map(|node| node.index()).collect(), FaultKind::Isolate, true)
+                // A partition replaces the one before it.
+                self.faults.iter_mut().for_each(|faults| faults.retain(|&kind| kind != FaultKind::Isolate));
+                let isolated = groups[..groups.len() - 1].iter().flatten();
+                (isolated.map(|node| node.index()).collect(), FaultKind::Isolate, true)
             }
             Action::HealAll => (everyone(), FaultKind::Isolate, false),
             _ => return,

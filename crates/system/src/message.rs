@@ -21,6 +21,8 @@ pub struct Context {
     pub path: u64,
     /// Like `path`, but different for each attempt. It seeds the attempt's service time.
     pub draw: u64,
+    /// The `path` of the write that a queue is delivering, if that's what led here.
+    pub queued_write: Option<u64>,
     /// The number of calls that led here.
     pub depth: u8,
     pub is_traced: bool,
@@ -252,6 +254,8 @@ rules! {
     RETRY = "retry", "retries the request", "SRE ch. 22";
     BACK_OFF = "back-off", "backs off before retrying", "Brooker 2015";
     HEDGE = "hedge", "sends a hedged request to another instance", "Tail at Scale, hedged requests";
+    SKIP_HEDGE = "skip-hedge", "sends no hedged request because its budget is spent or its breaker is open",
+        "Tail at Scale, hedged requests";
     IGNORE = "ignore", "ignores the message because its request is no longer pending", "SRE ch. 22";
     HIT = "hit", "replies from the cache", "Nishtala et al. 2013, §3.2.1";
     COALESCE = "coalesce", "adds the request to a fetch that is already in progress for that key",

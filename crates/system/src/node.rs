@@ -34,8 +34,8 @@ pub(crate) use self::history::{CallRecord, History, MAX_ENTRIES, Periods, Traffi
 pub(crate) use self::route::{RETRY_COST, Route};
 use self::workers::Workers;
 use crate::System;
-use crate::ghost::{Counter, Gauges, Ghost, Observation};
-use crate::message::{self, Cause, Failure, Msg, Op, Outcome, Request, Timer};
+use crate::ghost::{Counter, Effect, Gauges, Ghost, Observation};
+use crate::message::{self, Cause, Context, Failure, Msg, Op, Outcome, Request, Timer};
 use crate::system::{Component, Kind};
 
 const OUTAGE: Purpose = Purpose::new("outage");
@@ -115,6 +115,19 @@ impl<'a, 'cx> Env<'a, 'cx> {
         }
     }
 
+    /// Reports that a request has taken effect, if it's on behalf of a queued write.
+    fn observe_applied(&mut self, context: &Context) {
+        if let Some(write) = Effect::queued(context) {
+            self.observe(Observation::Applied(write));
+        }
+    }
+
+    /// Returns `true` if `node` is a queue whose only call is the one to this component.
+    fn is_sole_consumer_of(&self, node: NodeId) -> bool {
+        let caller = self.system.component(self.system.machines[node.index()].component);
+        matches!(caller.kind, Kind::Queue(_)) && caller.calls.len() == 1
+    }
+
     fn count(&mut self, counter: Counter) {
         self.observe(Observation::Count(counter));
     }
@@ -168,6 +181,10 @@ trait Behavior {
     /// Handles the end of a request's calls.
     fn on_finished(&mut self, finished: Finished, _: &mut Caller, env: &mut Env<'_, '_>) {
         if let Origin::Remote { to, .. } = finished.origin {
+            // The queue may have stopped waiting, and then it never learns of this success.
+            if finished.outcome.is_ok() && env.is_sole_consumer_of(to.node) {
+                env.observe_applied(&finished.context);
+            }
             env.reply(to, finished.outcome);
         }
     }

@@ -47,8 +47,11 @@ pub struct Report {
     pub reads: u64,
     /// The number of those that missed a write which a client had seen acknowledged before they began.
     pub stale_reads: u64,
-    /// The number of acknowledged writes that a failover discarded or a queue gave up on, including in the warmup.
+    /// The number of acknowledged writes that a failover discarded, or that a queue gave up on and that never took
+    /// effect, including in the warmup.
     pub lost_writes: u64,
+    /// The number of messages of any kind that a queue gave up on, including in the warmup.
+    pub dead_letters: u64,
     /// The number of times that a database applied a write again, including in the warmup.
     pub duplicate_effects: u64,
     /// The longest time that a message has spent in a queue.
@@ -244,6 +247,7 @@ impl Report {
             reads: ghost.audit.reads,
             stale_reads: ghost.audit.stale_reads,
             lost_writes: ghost.audit.lost_writes,
+            dead_letters: ghost.audit.dead_letters,
             duplicate_effects: ghost.audit.duplicate_effects,
             queue_delay_ms: millis(ghost.longest_queue_delay.max(state.now.since(oldest))),
             machines: system.machine_count(),

@@ -1,5 +1,7 @@
 //! Turns a file's faults into the engine's actions, so that they're the same as those a user injects.
 
+use std::collections::BTreeMap;
+
 use faultline_model::{NodeId, Time};
 use faultline_sim::{Act, Disk, Plan, PlanError};
 
@@ -27,25 +29,62 @@ impl System {
         Ok(plan)
     }
 
-    /// Returns the faults' actions in time order, referring to nodes by `name`.
+    /// Returns the faults' actions in time order, referring to nodes by `name`. Where faults overlap, each lasts for
+    /// its own time, and the one that started last decides a slowdown or a setting.
     pub(crate) fn schedule<N, P, M, T>(
         &self,
         name: &dyn Fn(NodeId) -> N,
-    ) -> Result<Schedule<N, P, M, T>, FileError> {
-        let mut schedule = vec![];
+    ) -> Result<Schedule<N, P, M, T>, FileError>
+    where
+        Act<N, P, M, T>: Clone + PartialEq,
+    {
+        let (mut pairs, mut boundaries, mut count) = (vec![], vec![], 0);
         for (number, fault) in self.file.faults.iter().enumerate() {
             let invalid = |message: String| FileError::at(format!("faults.{number}"), message);
+            pairs.push(self.actions(fault, name).map_err(|error| invalid(error.message))?);
             let start = Time::ZERO + fault.at.0;
-            for (action, undo) in self.actions(fault, name).map_err(|error| invalid(error.message))? {
-                schedule.push((start, action));
-                schedule.extend(fault.r#for.map(|length| start + length.0).zip(undo));
-            }
-            if schedule.len() > Plan::MAX_ENTRIES {
+            boundaries.push((start, number, true));
+            boundaries.extend(fault.r#for.map(|length| (start + length.0, number, false)));
+            count += pairs[number].len() * (1 + usize::from(fault.r#for.is_some()));
+            if count > Plan::MAX_ENTRIES {
                 return Err(invalid("the faults affect too many machines".to_owned()));
             }
         }
-        schedule.sort_by_key(|(at, _)| *at);
+        boundaries.sort_by_key(|(at, ..)| *at);
+        let (mut schedule, mut active) = (vec![], vec![]);
+        for (at, number, is_start) in boundaries {
+            active.retain(|&other| other != number);
+            active.extend(is_start.then_some(number));
+            if self.file.faults[number].isolate.is_some() {
+                let targets = active.iter().filter_map(|&other| self.file.faults[other].isolate.as_deref());
+                let isolated = targets.map(|target| self.targets(target)).collect::<Result<Vec<_>, _>>()?;
+                schedule.push((at, self.isolate(&isolated, name)));
+                continue;
+            }
+            for (start, end) in &pairs[number] {
+                // Two actions conflict if the same one undoes them.
+                let remaining =
+                    active.iter().flat_map(|&other| &pairs[other]).rfind(|(_, other)| other == end);
+                let action = match remaining {
+                    _ if is_start => Some(start),
+                    Some((other, _)) => Some(other).filter(|other| *other != start),
+                    None => end.as_ref(),
+                };
+                schedule.extend(action.map(|action| (at, action.clone())));
+            }
+        }
         Ok(schedule)
+    }
+
+    /// Returns the action that cuts each of these sets of machines off from all others, and heals every other link.
+    /// The machines that are in no set come last.
+    fn isolate<N, P, M, T>(&self, sets: &[Vec<NodeId>], name: &dyn Fn(NodeId) -> N) -> Act<N, P, M, T> {
+        let mut groups: BTreeMap<Vec<bool>, Vec<N>> = BTreeMap::new();
+        for node in (0..self.machines.len() as u16).map(NodeId) {
+            let outside = sets.iter().map(|set| set.binary_search(&node).is_err());
+            groups.entry(outside.collect()).or_default().push(name(node));
+        }
+        if sets.is_empty() { Act::HealAll } else { Act::Partition(groups.into_values().collect()) }
     }
 
     /// Returns the actions that start and end one fault.
@@ -63,16 +102,21 @@ impl System {
             ));
         };
         if set.is_some() {
-            self.with_live(target)?;
             let (path, value) = split_assignment(target)?;
+            self.with_live(target)?;
             let tune = |value| Act::Tune(path.to_owned(), value);
             return Ok(vec![(tune(value.to_owned()), self.file.get(path).map(tune))]);
         }
         let nodes = self.targets(target)?;
         if isolate.is_some() {
-            let others = (0..self.machines.len() as u16).map(NodeId).filter(|node| !nodes.contains(node));
-            let groups = vec![nodes.iter().copied().map(name).collect(), others.map(name).collect()];
-            return Ok(vec![(Act::Partition(groups), Some(Act::HealAll))]);
+            return Ok(vec![(self.isolate(&[nodes], name), Some(Act::HealAll))]);
+        }
+        let takes_time =
+            |node: &NodeId| self.component(self.machines[node.index()].component).server.is_some();
+        if slow.is_some() && !nodes.iter().any(takes_time) {
+            return Err(FileError::new(
+                "only a service, a cache or a database has a service time to slow down",
+            ));
         }
         let invoke = |node, operation: &str| Act::Invoke(name(node), operation.to_owned());
         let pair = |node: NodeId| match self.machines[node.index()].role {

@@ -2,6 +2,7 @@
 
 mod check;
 mod graph;
+mod ignored;
 
 use std::cell::OnceCell;
 use std::ops::Range;
@@ -167,12 +168,13 @@ impl System {
     ///
     /// # Errors
     ///
-    /// Fails on the first syntax error, value out of range, unknown name or cycle of calls.
+    /// Fails on the first syntax error, value out of range, unknown name, cycle of calls, or setting that has no effect.
     pub fn parse(text: &str) -> Result<System, FileError> {
-        System::new(SystemFile::parse(text)?).map_err(|error| error.locate(text))
+        let system = System::new(SystemFile::parse(text)?).map_err(|error| error.locate(text))?;
+        system.ignored_settings().into_iter().next().map_or(Ok(system), |error| Err(error.locate(text)))
     }
 
-    /// Checks a file that was built in memory. Errors have no line.
+    /// Checks a file that was built in memory, in which a setting may have no effect. Errors have no line.
     ///
     /// # Errors
     ///
@@ -192,10 +194,25 @@ impl System {
     ///
     /// # Errors
     ///
-    /// Fails if there is no such setting, or the result is invalid.
+    /// Fails if there is no such setting, it has no effect, or the result is invalid.
     pub fn with(&self, assignment: &str) -> Result<System, FileError> {
-        let (path, value) = split_assignment(assignment)?;
-        System::new(self.file.with(path, value)?)
+        self.with_all(&[assignment])
+    }
+
+    /// Like [`System::with`], but for several settings, which may depend on each other in any order.
+    ///
+    /// # Errors
+    ///
+    /// See [`System::with`]. Other settings may lose their effect, as `backoff` does with `retries=0`.
+    pub fn with_all(&self, assignments: &[impl AsRef<str>]) -> Result<System, FileError> {
+        let mut file = self.file.clone();
+        for assignment in assignments {
+            let (path, value) = split_assignment(assignment.as_ref())?;
+            file = file.with(path, value)?;
+        }
+        let changed = System::new(file)?;
+        let is_new = |error: &FileError| self.file.get(&error.path) != changed.file.get(&error.path);
+        changed.ignored_settings().into_iter().find(is_new).map_or(Ok(changed), Err)
     }
 
     /// Like [`System::with`], but fails unless a running system can take the change.
@@ -204,7 +221,8 @@ impl System {
         let changed = System::resolve(self.file.with(path, value)?)?;
         let is_about_run =
             ["duration", "faults", "objectives"].iter().any(|&key| path.split('.').next() == Some(key));
-        if is_about_run || !self.has_same_structure(&changed) {
+        // A cache is only warmed as the run starts.
+        if is_about_run || path.ends_with(".warm") || !self.has_same_structure(&changed) {
             return Err(FileError::new(format!("`{path}` can't change during a run")));
         }
         Ok(changed)
@@ -236,6 +254,7 @@ impl System {
 
     /// Checks everything but the schedule, which itself needs to resolve the settings that it changes.
     pub(crate) fn resolve(file: SystemFile) -> Result<System, FileError> {
+        file.check_size()?;
         let mut components = declared_components(&file)?;
         link(&mut components)?;
         let depths = depths(&components)?;
@@ -268,7 +287,9 @@ impl System {
             let zones = zones.iter().map(|zone| find_zone(zone)).collect::<Result<Vec<_>, _>>()?;
             let (first, name) = (self.machines.len(), &component.name);
             for instance in 0..count as usize {
-                let position = component.shard_size().map_or(instance, |size| instance % usize::from(size));
+                // Each shard's members are spread out in the same way, unless it has only one.
+                let size = component.shard_size().filter(|&size| size > 1);
+                let position = size.map_or(instance, |size| instance % usize::from(size));
                 self.machines.push(Machine {
                     name: if count == 1 { name.clone() } else { format!("{name}-{}", instance + 1) },
                     role: component.kind.names().1,
@@ -359,16 +380,17 @@ fn find(names: &[String], name: &str, noun: &str, path: String) -> Result<u16, F
 
 fn zone_latencies(file: &SystemFile) -> Result<Vec<Latency>, FileError> {
     let (network, count) = (&file.network, file.zones.len());
-    if count > 16 {
-        return Err(FileError::at("zones", "a system can have at most 16 zones"));
-    }
     let default =
         |cell| if cell / count == cell % count { network.latency.0 } else { network.between_zones.0 };
     let mut latencies: Vec<Latency> = (0..count * count).map(default).collect();
+    let mut linked = SortedSet::new();
     for (number, link) in network.links.iter().enumerate() {
         let zone =
             |end: usize| find(&file.zones, &link.between[end], "zone", format!("network.links.{number}"));
         let (a, b) = (usize::from(zone(0)?), usize::from(zone(1)?));
+        if !linked.insert((a.min(b), a.max(b))) {
+            return Err(FileError::at(format!("network.links.{number}"), "these zones already have a link"));
+        }
         (latencies[a * count + b], latencies[b * count + a]) = (link.latency.0, link.latency.0);
     }
     Ok(latencies)

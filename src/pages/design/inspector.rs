@@ -214,10 +214,11 @@ fn system(page: Page) -> View {
     };
     let anomalies = Memo::new(move |_| {
         let snapshot = page.run.snapshot.read();
-        let Snapshot { stale_reads, lost_writes, duplicate_effects, .. } = *snapshot;
+        let Snapshot { stale_reads, lost_writes, dead_letters, duplicate_effects, .. } = *snapshot;
         [
             (tr!("Stale reads"), stale_reads),
             (tr!("Lost writes"), lost_writes),
+            (tr!("Dead letters"), dead_letters),
             (tr!("Duplicate effects"), duplicate_effects),
         ]
     });

@@ -43,7 +43,7 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
         return Ok(Outcome::Pass);
     }
     let system = System::parse(&text).map_err(invalid)?;
-    let system = args.set.iter().try_fold(system, |system, change| system.with(change)).into_diagnostic()?;
+    let system = system.with_all(&args.set).into_diagnostic()?;
     if let Some(range) = &args.sweep {
         let sweep = sweep(&system, range, args.seed).into_diagnostic()?;
         if json {
@@ -58,6 +58,10 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
             "{}: there is no traffic; give the clients a `rate` or `users`",
             args.file.display()
         ));
+    }
+    let duration = system.file().duration.0;
+    if let late @ 1.. = system.file().faults.iter().filter(|fault| fault.at.0 >= duration).count() {
+        eprintln!("warning: the traffic stops at {duration}, before {late} of the faults start");
     }
     let report = match &args.problem {
         None => simulate(&system, args.seed),

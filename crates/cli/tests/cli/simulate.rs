@@ -27,3 +27,13 @@ fn the_exit_status_says_whether_the_objectives_were_met() {
     simulate(&FILE.replace("to: web", "to: wbe"), &[]).code(2).stderr(contains("line 2: unknown component"));
     simulate(&FILE.replace("rate: 50,", ""), &[]).code(2).stderr(contains("no traffic"));
 }
+
+#[test]
+fn a_file_cannot_send_commands_to_the_terminal() {
+    let file = FILE.replace("rate: 50", r#"rate: 50, mix: { "a\e[2J\u009b": 1 }"#);
+    for args in [&["--traces"][..], &["--json"], &["--set", "web.times.b=1s"]] {
+        let output = simulate(&file, args).get_output().clone();
+        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(text.contains("[2J") && !text.contains(['\u{1b}', '\u{9b}']), "{text}");
+    }
+}

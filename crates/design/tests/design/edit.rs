@@ -85,3 +85,13 @@ fn a_call_is_refused_exactly_if_it_would_be_invalid() {
     assert_eq!(accepted("cache"), ["receipts", "mailer", "db"]);
     assert!(accepted("db").is_empty());
 }
+
+#[test]
+fn an_edit_removes_the_settings_that_it_leaves_without_an_effect() {
+    use faultline_design::edit::tidy;
+    let with = |settings: &str| BLANK.replace("timeout: 1s", &format!("timeout: 1s{settings}"));
+    let (text, reasons) =
+        tidy(&with(", retries: 1, backoff: 1s, jitter: full"), with(", backoff: 1s, jitter: full")).unwrap();
+    assert_eq!((text, reasons.len()), (with(""), 2));
+    assert_eq!(tidy(&with(""), with(", backoff: 1s")).unwrap_err(), "backoff has no effect without retries");
+}

@@ -74,7 +74,9 @@ impl Exercise {
 }
 
 fn parse_front_matter(yaml: &str) -> Result<Exercise, ExerciseError> {
-    let options = serde_saphyr::options! { with_snippet: false };
+    // Aliases of aliases grow exponentially, and the default limit allows seconds of that.
+    let alias_limits = serde_saphyr::alias_limits! { max_total_replayed_events: 5_000 };
+    let options = serde_saphyr::options! { with_snippet: false, alias_limits: alias_limits };
     serde_saphyr::from_str_with_options(&format!("{yaml}\n"), options).map_err(|error| {
         // The parser counts lines from the start of the front matter, which is the file's second line.
         let line = error.location().and_then(|location| u32::try_from(location.line() + 1).ok());

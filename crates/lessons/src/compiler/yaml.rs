@@ -25,8 +25,7 @@ pub(super) fn parse_excerpt<T: DeserializeOwned>(
     range: &Range<usize>,
     source: &str,
 ) -> CompileResult<T> {
-    let options = serde_saphyr::options! { with_snippet: false };
-    from_str_with_options(source, options).map_err(|error| Diagnostic {
+    from_str_with_options(source, faultline_system::file::yaml_options()).map_err(|error| Diagnostic {
         span: error
             .location()
             .and_then(|location| byte_range(text, range, location))

@@ -329,7 +329,7 @@ mapping! {
         limit: Option<Limit> = None,
         /// The time after a delivery starts at which it's repeated, unless it has succeeded.
         redeliver_after: Period = Period(Duration::secs(5)),
-        /// The number of deliveries after which a message is discarded. Unlimited by default.
+        /// The number of deliveries after which a message is discarded as a dead letter. Unlimited by default.
         max_deliveries: Option<Limit> = None,
         /// The consumers.
         calls: Vec<Call> = vec![],
@@ -392,11 +392,11 @@ mapping! {
         retries: Int<0, 100> = Int(0),
         /// The delay before the first retry, doubled for each later one.
         backoff: Text<Duration> = Text(Duration::ZERO),
-        /// The maximum delay before a retry.
+        /// The delay at which that doubling stops.
         max_backoff: Text<Duration> = Text(Duration::secs(2)),
         /// The randomization of that delay.
         jitter: Jitter = Jitter::None,
-        /// The maximum number of retries as a share of calls. Unlimited by default.
+        /// The maximum number of retries and hedged requests as a share of calls. Unlimited by default.
         budget: Option<Text<Probability>> = None,
         /// The ratio of calls to successes above which the caller rejects its own calls (SRE ch. 21).
         throttle: Option<Int<1, 100>> = None,

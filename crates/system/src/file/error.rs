@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::de::{DeserializeOwned, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
-use serde_saphyr::{Spanned, UserMessageFormatter};
+use serde_saphyr::{Error, Options, Spanned, UserMessageFormatter};
 
 /// An error in a system file or a setting.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -13,9 +13,12 @@ pub struct FileError {
     pub line: Option<u64>,
     /// The problem, without its location.
     pub message: String,
-    /// The keys that lead to the problem, joined by dots, until they're resolved to a line.
+    /// The keys that lead to the problem, joined by dots.
     #[serde(skip)]
-    path: String,
+    pub path: String,
+    /// Whether the problem is only that the setting at `path` has no effect, so that removing it changes nothing.
+    #[serde(skip)]
+    pub is_ignored_setting: bool,
 }
 
 impl FileError {
@@ -25,7 +28,8 @@ impl FileError {
 
     pub(crate) fn at(path: impl Into<String>, message: impl Into<String>) -> FileError {
         // Messages quote the file, which mustn't be able to send commands to a terminal.
-        FileError { line: None, message: message.into().replace(char::is_control, " "), path: path.into() }
+        let message = message.into().replace(char::is_control, " ");
+        FileError { line: None, message, path: path.into(), is_ignored_setting: false }
     }
 
     /// Sets the line to that of the longest prefix of the path that `text` has.
@@ -51,12 +55,31 @@ impl fmt::Display for FileError {
 
 impl std::error::Error for FileError {}
 
+/// Returns the parser's options for untrusted YAML. Aliases of aliases grow exponentially, and its own limits allow
+/// seconds of that.
+pub fn yaml_options() -> Options {
+    serde_saphyr::options! {
+        with_snippet: false,
+        alias_limits: serde_saphyr::alias_limits! { max_total_replayed_events: 5_000 },
+        budget: serde_saphyr::budget! { max_total_scalar_bytes: 1 << 20 },
+    }
+}
+
+fn is_too_large(error: &Error) -> bool {
+    match error {
+        Error::AliasError { error, .. } => is_too_large(error),
+        _ => matches!(error, Error::AliasReplayLimitExceeded { .. } | Error::Budget { .. }),
+    }
+}
+
 pub(crate) fn from_yaml<T: DeserializeOwned>(text: &str) -> Result<T, FileError> {
-    let options = serde_saphyr::options! { with_snippet: false };
-    serde_saphyr::from_str_with_options(text, options).map_err(|error| {
+    serde_saphyr::from_str_with_options(text, yaml_options()).map_err(|error| {
         let rendered = error.render_with_formatter(&UserMessageFormatter);
         let message = rendered.rsplit_once(" at line ").map_or(&*rendered, |(message, _)| message);
         let message = match message {
+            _ if is_too_large(&error) => {
+                "the file is nested too deeply, or its aliases (`*name`) repeat too much"
+            }
             "expected mapping start" => "expected settings, as in `{ to: db }`",
             "expected sequence start" => "expected a list, in brackets or with `-` before each item",
             other => other,

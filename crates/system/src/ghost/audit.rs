@@ -1,4 +1,4 @@
-//! Counts the anomalies that no single node can see: stale reads, lost writes and duplicate effects.
+//! Counts the anomalies that no single node can see: stale reads, lost writes, dead letters and duplicate effects.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -17,6 +17,20 @@ pub const REMEMBERED_WRITES: usize = 50_000;
 pub struct Effect {
     pub started: Time,
     pub path: u64,
+}
+
+impl Effect {
+    /// Returns the write that a queue is delivering, if `context` is part of such a delivery.
+    pub fn queued(context: &Context) -> Option<Effect> {
+        context.queued_write.map(|path| Effect { started: context.started, path })
+    }
+}
+
+/// The outcome of a queued write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Fate {
+    Applied,
+    Lost,
 }
 
 #[derive(Clone, Debug, Default, Hash)]
@@ -38,6 +52,7 @@ pub struct Audit {
     pub reads: u64,
     pub stale_reads: u64,
     pub lost_writes: u64,
+    pub dead_letters: u64,
     pub duplicate_effects: u64,
     /// The newest version that a client has seen acknowledged, by database and key.
     #[serde(skip)]
@@ -48,6 +63,9 @@ pub struct Audit {
     /// The version with which each recent write was last committed.
     #[serde(skip)]
     effects: RedBlackTreeMap<Effect, u64>,
+    /// The recent queued writes that have been applied or discarded.
+    #[serde(skip)]
+    fates: RedBlackTreeMap<Effect, Fate>,
     #[serde(skip)]
     shards: SortedMap<NodeId, Shard>,
 }
@@ -87,11 +105,23 @@ impl Audit {
             self.duplicate_effects += u64::from(self.effects.get(&effect).copied().is_some_and(survives));
             self.effects.insert_mut(effect, version);
         }
-        if self.effects.size() > REMEMBERED_WRITES
-            && let Some((&oldest, _)) = self.effects.first()
-        {
-            self.effects.remove_mut(&oldest);
+        forget_oldest(&mut self.effects);
+    }
+
+    pub(super) fn discard(&mut self, write: Option<Effect>) {
+        self.dead_letters += 1;
+        if let Some(write) = write.filter(|write| !self.fates.contains_key(write)) {
+            self.lost_writes += 1;
+            self.fates.insert_mut(write, Fate::Lost);
+            forget_oldest(&mut self.fates);
         }
+    }
+
+    pub(super) fn apply(&mut self, write: Effect) {
+        // A delivery that timed out can still take effect after the queue has given up.
+        self.lost_writes -= u64::from(self.fates.get(&write) == Some(&Fate::Lost));
+        self.fates.insert_mut(write, Fate::Applied);
+        forget_oldest(&mut self.fates);
     }
 
     pub(super) fn acknowledge(&mut self, shard: NodeId, version: u64) {
@@ -131,6 +161,14 @@ impl Audit {
             versions[newer] = previous;
         }
         counts
+    }
+}
+
+fn forget_oldest<V>(writes: &mut RedBlackTreeMap<Effect, V>) {
+    if writes.size() > REMEMBERED_WRITES
+        && let Some((&oldest, _)) = writes.first()
+    {
+        writes.remove_mut(&oldest);
     }
 }
 

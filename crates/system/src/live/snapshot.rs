@@ -43,6 +43,8 @@ pub struct Snapshot {
     pub stale_reads: u64,
     /// The number of lost writes since the start.
     pub lost_writes: u64,
+    /// The number of messages that queues have given up on since the start.
+    pub dead_letters: u64,
     /// The number of duplicate effects since the start.
     pub duplicate_effects: u64,
     /// The limit that stopped the run.
@@ -260,6 +262,7 @@ impl Live {
                 injections: state.injections.clone(),
                 stale_reads: audit.stale_reads,
                 lost_writes: audit.lost_writes,
+                dead_letters: audit.dead_letters,
                 duplicate_effects: audit.duplicate_effects,
                 stopped: state.stopped.clone(),
             }

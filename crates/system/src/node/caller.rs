@@ -285,19 +285,26 @@ impl Caller {
         let Some(attempt) = self.close(id, Some(outcome), env) else {
             return env.cx.because(message::IGNORE);
         };
-        let call = &env.component.calls[usize::from(attempt.call)];
-        if outcome.is_ok() {
-            self.routes[usize::from(attempt.call)].record_success(&call.policy);
-            record(attempt.call, env, |history, now| history.blocking.update(false, now));
-            attempt.twin.and_then(|twin| self.close(twin, None, env));
-        } else if attempt.twin.is_some_and(|twin| self.attempts.contains_key(&twin))
-            || self.retry(&attempt, env)
-        {
+        if outcome.is_err() && attempt.twin.is_some_and(|twin| self.attempts.contains_key(&twin)) {
             return;
         }
+        let policy = &env.component.calls[usize::from(attempt.call)].policy;
+        let route = &mut self.routes[usize::from(attempt.call)];
+        route.record(policy, id, self.last_id, outcome.is_ok(), env.now);
+        record(attempt.call, env, |history, now| history.blocking.update(route.is_breaker_open(policy), now));
+        if outcome.is_ok() {
+            attempt.twin.and_then(|twin| self.close(twin, None, env));
+        } else if self.retry(&attempt, env) {
+            return;
+        }
+        self.end_call(&attempt, outcome, env);
+    }
+
+    /// Passes the outcome of a call's last attempt to its job.
+    fn end_call(&mut self, attempt: &Attempt, outcome: Outcome, env: &mut Env<'_, '_>) {
         let Some(mut job) = self.jobs.remove(&attempt.job) else { return };
         job.waiting -= 1;
-        job.absorb(outcome, call);
+        job.absorb(outcome, &env.component.calls[usize::from(attempt.call)]);
         if job.waiting > 0 {
             self.jobs.insert(attempt.job, job);
         } else {
@@ -310,8 +317,6 @@ impl Caller {
         env.observe(Observation::Attempt(failed.call, AttemptEvent::Failure));
         let policy = &env.component.calls[usize::from(failed.call)].policy;
         let route = &mut self.routes[usize::from(failed.call)];
-        route.record_failure(policy, env.now);
-        record(failed.call, env, |history, now| history.blocking.update(route.is_breaker_open(policy), now));
         if failed.retries >= policy.retries.0 {
             return false;
         }
@@ -341,14 +346,29 @@ impl Caller {
                 self.on_outcome(id, Err(Failure { component, cause }), env);
             }
             (Timer::Hedge, Some(attempt)) => {
+                let index = usize::from(attempt.call);
+                if !self.routes[index].spend_retry(&env.component.calls[index].policy) {
+                    return env.cx.because(message::SKIP_HEDGE);
+                }
                 let twin = self.launch(Attempt { twin: Some(id), ..attempt.again(2) }, env);
                 self.attempts.insert(id, Attempt { twin: Some(twin), ..attempt });
                 env.count(Counter::Hedges);
                 env.cx.because(message::HEDGE);
             }
             (Timer::Retry, _) => {
-                self.backing_off.remove(&id).map(|retry| self.launch(retry, env));
-                env.cx.because(message::RETRY);
+                let Some(retry) = self.backing_off.remove(&id) else { return };
+                let call = &env.component.calls[usize::from(retry.call)];
+                if self.routes[usize::from(retry.call)].is_breaker_open(&call.policy) {
+                    env.headline = Some(message::BREAKER_OPEN);
+                    self.end_call(
+                        &retry,
+                        Err(Failure { component: call.target, cause: Cause::BreakerOpen }),
+                        env,
+                    );
+                } else {
+                    self.launch(retry, env);
+                    env.cx.because(message::RETRY);
+                }
             }
             (Timer::HealthCheck, _) => self.check_health(id as u16, env),
             _ => {}

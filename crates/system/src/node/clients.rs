@@ -145,6 +145,7 @@ impl Clients {
             is_write: name == "write" || settings.writes.iter().any(|other| other == name),
             path: request,
             draw: request,
+            queued_write: None,
             depth: 0,
             is_traced: self.requests <= TRACE_EVERY || request.is_multiple_of(TRACE_EVERY),
         };
@@ -154,7 +155,7 @@ impl Clients {
     }
 }
 
-fn is_measured(context: &Context, env: &Env<'_, '_>) -> bool {
+pub(super) fn is_measured(context: &Context, env: &Env<'_, '_>) -> bool {
     context.started.0 >= env.system.file.warmup.0.0
 }
 

@@ -174,6 +174,7 @@ impl Database {
             self.store.apply(entry);
             self.persist(env);
             env.observe(Observation::Committed { shard: self.node(0, env), version, effect });
+            env.observe_applied(&context);
             if settings.replicas.0 > 0 {
                 self.unshipped.push_back(entry);
                 env.after(settings.lag.0.sample(&mut env.rng(LAG, &task.request)), Timer::Ship, version);

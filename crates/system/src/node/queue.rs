@@ -8,8 +8,9 @@ use rpds::RedBlackTreeMap;
 use serde::Serialize;
 
 use super::caller::{Caller, Finished, Origin, combine};
+use super::clients::is_measured;
 use super::{Behavior, Durable, Env, Task, settings};
-use crate::ghost::{Gauges, Observation};
+use crate::ghost::{Effect, Gauges, Observation};
 use crate::message::{Cause, Context, Timer};
 
 /// The messages that have been accepted but not finished.
@@ -57,7 +58,8 @@ impl Queue {
             let (context, due) = (self.messages.by_id[&id].0, env.now + settings.redeliver_after.0);
             let draw = combine(context.draw, self.failures.get(&id).map_or(0, |&count| count.into()));
             self.delivering += 1;
-            caller.start(Origin::Message(id, due), Context { draw, ..context }, Some(due), env);
+            let queued_write = context.is_write.then_some(context.path);
+            caller.start(Origin::Message(id, due), Context { draw, queued_write, ..context }, Some(due), env);
         }
     }
 
@@ -78,6 +80,7 @@ impl Behavior for Queue {
         self.messages.by_id.insert_mut(self.messages.last_id, (task.request.context, env.now));
         self.ready.push_back(self.messages.last_id);
         env.cx.persist(Durable::Queue(self.messages.clone()));
+        env.observe_applied(&task.request.context);
         env.reply(task.reply_to(), Ok(None));
         self.deliver(caller, env);
         false
@@ -87,13 +90,15 @@ impl Behavior for Queue {
         let Origin::Message(id, due) = finished.origin else { return };
         self.delivering -= 1;
         if finished.outcome.is_ok() {
-            env.observe(Observation::Consumed(env.now.since(self.messages.by_id[&id].1)));
+            if is_measured(&finished.context, env) {
+                env.observe(Observation::Consumed(env.now.since(self.messages.by_id[&id].1)));
+            }
             self.remove(id, env);
         } else {
             let failures = self.failures.entry(id).or_default();
             *failures += 1;
             if settings!(env, Queue).max_deliveries.is_some_and(|limit| *failures >= limit.0) {
-                env.observe(Observation::Discarded);
+                env.observe(Observation::Discarded(Effect::queued(&finished.context)));
                 self.remove(id, env);
             } else {
                 env.after(due.since(env.now), Timer::Redeliver, id);

@@ -53,6 +53,9 @@ pub struct Route {
     pub consecutive_failures: u32,
     /// The earliest time at which an open circuit breaker lets a probe through.
     pub next_probe: Time,
+    /// The ID of the newest attempt that the breaker ignores, because it began before the breaker last opened or
+    /// closed, or before a probe that has failed.
+    outdated: u64,
     recent_calls: u64,
     recent_successes: u64,
     next_halving: Time,
@@ -100,17 +103,27 @@ impl Route {
         policy.breaker.is_some_and(|threshold| self.consecutive_failures >= threshold.0)
     }
 
-    pub fn record_success(&mut self, policy: &file::Call) {
-        self.consecutive_failures = 0;
-        self.recent_successes += u64::from(policy.throttle.is_some());
+    /// Tells the throttle and the breaker how the attempt `id` ended. `last_id` is the caller's newest ID.
+    pub fn record(&mut self, policy: &file::Call, id: u64, last_id: u64, is_success: bool, now: Time) {
+        self.recent_successes += u64::from(is_success && policy.throttle.is_some());
+        if id <= self.outdated {
+            return;
+        }
+        let was_open = self.is_breaker_open(policy);
+        if is_success {
+            self.consecutive_failures = 0;
+        } else {
+            self.consecutive_failures = self.consecutive_failures.saturating_add(1);
+            self.next_probe = now + policy.probe_every.0;
+        }
+        if self.is_breaker_open(policy) != was_open {
+            self.outdated = last_id;
+        } else if was_open {
+            self.outdated = id;
+        }
     }
 
-    pub fn record_failure(&mut self, policy: &file::Call, now: Time) {
-        self.consecutive_failures = self.consecutive_failures.saturating_add(1);
-        self.next_probe = now + policy.probe_every.0;
-    }
-
-    /// Pays for a retry, or returns `false` if the breaker or the budget forbids it.
+    /// Pays for a retry or a hedged request, or returns `false` if the breaker or the budget forbids it.
     pub fn spend_retry(&mut self, policy: &file::Call) -> bool {
         let cost = if policy.budget.is_some() { RETRY_COST } else { 0 };
         let is_allowed = !self.is_breaker_open(policy) && self.retry_tokens >= cost;
@@ -232,7 +245,7 @@ pub(super) fn backoff(
     previous: Duration,
     env: &mut Env<'_, '_>,
 ) -> Duration {
-    let (base, max) = (policy.backoff.0, policy.max_backoff.0);
+    let (base, max) = (policy.backoff.0, policy.max_backoff.0.max(policy.backoff.0));
     let exponential = base.times(1 << (retry - 1).min(31)).min(max);
     let mut between = |low: Duration, high: Duration| Duration(env.cx.random_between(BACKOFF, low.0, high.0));
     match policy.jitter {

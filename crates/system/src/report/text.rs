@@ -97,10 +97,17 @@ impl Display for Report {
             writeln!(f, "latency     p50 {p50}, p90 {p90}, p99 {p99}, p99.9 {p999}, max {max}")?;
         }
         let Report { stale_reads, lost_writes, duplicate_effects, .. } = self;
-        writeln!(
+        write!(
             f,
             "anomalies   stale reads {stale_reads}, lost writes {lost_writes}, duplicate effects {duplicate_effects}"
         )?;
+        let session_misses = self.components.iter().map(|it| it.session_misses).sum();
+        for (name, count) in [("dead letters", self.dead_letters), ("lost sessions", session_misses)] {
+            if count > 0 {
+                write!(f, ", {name} {count}")?;
+            }
+        }
+        writeln!(f)?;
         if let Some(bottleneck) = &self.bottleneck {
             writeln!(
                 f,

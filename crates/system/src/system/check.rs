@@ -1,5 +1,7 @@
 //! The checks of a file that involve more than one value.
 
+use faultline_model::SortedSet;
+
 use super::{Kind, System, find};
 use crate::file::{self, FileError};
 
@@ -30,9 +32,12 @@ impl System {
         for component in &self.components {
             let at = |key: &str| format!("{}.{key}", component.path());
             let check_types = |key: &str, names: &mut dyn Iterator<Item = &String>| {
-                names
-                    .map(|name| find(&self.types, name, "request type", at(key)))
-                    .collect::<Result<Vec<_>, _>>()
+                let mut listed = SortedSet::new();
+                for name in names {
+                    let index = find(&self.types, name, "request type", at(key))?;
+                    require(listed.insert(index), at(key), "a request type is listed twice")?;
+                }
+                Ok::<_, FileError>(())
             };
             for (index, call) in component.calls.iter().enumerate() {
                 check_types(&format!("calls.{index}.only"), &mut call.policy.only.iter())?;
@@ -72,7 +77,7 @@ impl System {
                         "warm caches would hold too many keys",
                     )?;
                 }
-                Kind::Balancer(it) => drop(check_types("limit-only", &mut it.limit_only.iter())?),
+                Kind::Balancer(it) => check_types("limit-only", &mut it.limit_only.iter())?,
                 Kind::Service(file::Service { autoscale: Some(scale), instances, .. }) => {
                     require(
                         scale.max.0 >= instances.0,

@@ -6,6 +6,7 @@ mod engine;
 mod files;
 mod import;
 mod problems;
+mod regressions;
 mod theory;
 
 use faultline_system::{Report, System, simulate};
@@ -16,9 +17,7 @@ fn system(text: &str) -> System {
 
 /// Simulates a file with some settings changed.
 fn run(text: &str, changes: &[&str]) -> Report {
-    let change =
-        |system: System, change: &&str| system.with(change).unwrap_or_else(|error| panic!("{error}"));
-    simulate(&changes.iter().fold(system(text), change), 1)
+    simulate(&system(text).with_all(changes).unwrap_or_else(|error| panic!("{error}")), 1)
 }
 
 fn mean(report: &Report) -> f64 {

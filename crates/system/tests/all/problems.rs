@@ -12,7 +12,7 @@ struct Solution {
 }
 
 fn design(problem: &Problem, changes: &[impl AsRef<str>]) -> System {
-    changes.iter().fold(problem.start(), |system, change| system.with(change.as_ref()).unwrap())
+    problem.start().with_all(changes).unwrap()
 }
 
 /// Returns the reason that a design is refused or fails.
@@ -155,8 +155,11 @@ fn a_design_cannot_hide_its_failures() {
 
 #[test]
 fn a_wasteful_design_stops_at_the_limit_on_events() {
-    let storm = ["web.instances=2", "db.queue.limit=0", "visitors.calls.web.retries=10"];
-    let pings = format!("web.calls=[{}]", ["{ to: db, retries: 10, health-check: 1ms }"; 18].join(", "));
+    let storm = ["web.instances=2", "db.replicas=1", "db.queue.limit=0", "visitors.calls.web.retries=10"];
+    let pings = format!(
+        "web.calls=[{}]",
+        ["{ to: db, retries: 10, read-from: any, health-check: 1ms }"; 18].join(", ")
+    );
     let reason = failure("launch-day", &[&storm[..], &[&*pings]].concat());
     assert!(reason.ends_with("it reached 1000000 events."), "{reason}");
 }

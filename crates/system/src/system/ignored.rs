@@ -1,0 +1,199 @@
+//! Finds the settings that a file gives but that can't affect a run, because they refine something that is off.
+//!
+//! A setting that the traffic or the number of machines happens not to exercise isn't one of them. Nor is `lag`, which
+//! describes any replicas that a design may add.
+
+use faultline_model::{Duration, SortedSet};
+
+use super::{Call, Component, Kind, System, split_assignment};
+use crate::file::{self, Backlog, Balancing, Fault, FileError, Network, Outages, ReadFrom, Server};
+
+/// A setting that differs from its default, and whether the thing that it needs is there.
+struct Dependency {
+    path: String,
+    /// The end of a sentence that starts with "`key` has no effect".
+    condition: &'static str,
+    is_met: bool,
+}
+
+/// The dependencies found so far.
+#[derive(Default)]
+struct Dependencies {
+    /// The path of the mapping that is being examined.
+    owner: String,
+    found: Vec<Dependency>,
+}
+
+impl System {
+    /// Returns an error for each setting that has no effect, neither at the start nor after any `set` fault.
+    pub(super) fn ignored_settings(&self) -> Vec<FileError> {
+        let mut sets: Vec<_> = self.file.faults.iter().zip(0..).filter(|(it, _)| it.set.is_some()).collect();
+        sets.sort_by_key(|(fault, _)| fault.at.0);
+        // Each dependency comes with the fault after which it was found.
+        let mut found: Vec<_> = self.dependencies().into_iter().map(|it| (it, None)).collect();
+        let mut file = self.file.clone();
+        for (fault, number) in sets {
+            let assignment = split_assignment(fault.set.as_deref().unwrap_or_default());
+            let changed = assignment.and_then(|(path, value)| System::resolve(file.with(path, value)?));
+            if let Ok(changed) = changed {
+                found.extend(changed.dependencies().into_iter().map(|it| (it, Some::<usize>(number))));
+                file = changed.file;
+            }
+        }
+        let mut settled: SortedSet<&str> =
+            found.iter().filter(|(it, _)| it.is_met).map(|(it, _)| &*it.path).collect();
+        let report = |(Dependency { path, condition, .. }, fault): &(Dependency, Option<usize>)| {
+            let message =
+                format!("`{}` has no effect {condition}", path.rsplit('.').next().unwrap_or_default());
+            let path = fault.map_or(path.clone(), |number| format!("faults.{number}"));
+            FileError { is_ignored_setting: true, ..FileError::at(path, message) }
+        };
+        found.iter().filter(|(it, _)| settled.insert(&it.path)).map(report).collect()
+    }
+
+    fn dependencies(&self) -> Vec<Dependency> {
+        let mut all = Dependencies { owner: "network".to_owned(), found: vec![] };
+        let has_own_latency = self.file.network.between_zones != Network::default().between_zones;
+        all.need("between-zones", has_own_latency, "without at least two `zones`", self.file.zones.len() > 1);
+        for (component, has_deadlines) in self.components.iter().zip(self.deadlines()) {
+            all.owner = component.path();
+            all.of_component(component, has_deadlines);
+            component.server.iter().for_each(|server| all.of_server(server, has_deadlines));
+            for (number, call) in component.calls.iter().enumerate() {
+                all.owner = format!("{}.calls.{number}", component.path());
+                all.need("parallel", call.policy.parallel, "on the first call", number > 0);
+                all.of_routing(call, component, self);
+                all.of_retries(&call.policy, self.component(call.target));
+            }
+        }
+        for (number, fault) in self.file.faults.iter().enumerate() {
+            all.owner = format!("faults.{number}");
+            all.need("times", fault.times != Fault::default().times, "without `slow`", fault.slow.is_some());
+            all.need("for", fault.r#for.is_some(), "on a `flush`", fault.flush.is_none());
+        }
+        all.found
+    }
+
+    /// Returns, for each component, whether any of its requests has a deadline. One that nothing calls yet might.
+    fn deadlines(&self) -> Vec<bool> {
+        let mut found: Vec<Option<bool>> = vec![None; self.components.len()];
+        // Callers come before their targets.
+        for (index, component) in self.components.iter().enumerate() {
+            let passes_one_on = match &component.kind {
+                Kind::Queue(_) => true,
+                Kind::Balancer(_) | Kind::Service(file::Service { propagate_deadline: true, .. }) => {
+                    found[index].unwrap_or(true)
+                }
+                _ => false,
+            };
+            for call in &component.calls {
+                *found[usize::from(call.target)].get_or_insert(false) |=
+                    passes_one_on || call.policy.timeout.is_some();
+            }
+        }
+        found.into_iter().map(|has_deadlines| has_deadlines.unwrap_or(true)).collect()
+    }
+}
+
+const WITHOUT_DEADLINES: &str = "unless a call to this component has a `timeout`";
+
+impl Dependencies {
+    fn need(&mut self, key: &str, is_given: bool, condition: &'static str, is_met: bool) {
+        self.found.extend(is_given.then(|| Dependency {
+            path: format!("{}.{key}", self.owner),
+            condition,
+            is_met,
+        }));
+    }
+
+    fn of_component(&mut self, component: &Component, has_deadlines: bool) {
+        match &component.kind {
+            Kind::Clients(it) => {
+                let default = file::Clients::default();
+                self.need("arrivals", it.arrivals != default.arrivals, "without `rate`", it.rate.is_some());
+                self.need("think", it.think != default.think, "without `users`", it.users.is_some());
+                let is_sent =
+                    |name: &String| it.mix.contains_key(name) || it.mix.is_empty() && name == "read";
+                let is_met = it.writes.iter().any(is_sent);
+                self.need("writes", !it.writes.is_empty(), "on types that aren't in this `mix`", is_met);
+            }
+            Kind::Balancer(it) => {
+                let (is_limited, condition) = (it.rate_limit.is_some(), "without `rate-limit`");
+                self.need("burst", it.burst != file::Balancer::default().burst, condition, is_limited);
+                self.need("limit-only", !it.limit_only.is_empty(), condition, is_limited);
+            }
+            Kind::Service(it) => {
+                self.need("blocking", it.blocking, "without `calls`", !it.calls.is_empty());
+                let (condition, is_met) = match it.calls.is_empty() {
+                    true => ("without `calls`", false),
+                    false => (WITHOUT_DEADLINES, has_deadlines),
+                };
+                self.need("propagate-deadline", it.propagate_deadline, condition, is_met);
+            }
+            Kind::Cache(_) | Kind::Queue(_) | Kind::Database(_) => {}
+        }
+    }
+
+    fn of_server(&mut self, Server { queue, outages, .. }: &Server, has_deadlines: bool) {
+        let has_overflow = queue.overflow != Backlog::default().overflow;
+        self.need("queue.overflow", has_overflow, "without `limit`", queue.limit.is_some());
+        self.need("queue.order", queue.order == file::Order::Deadline, WITHOUT_DEADLINES, has_deadlines);
+        self.need("queue.drop-late", queue.drop_late, WITHOUT_DEADLINES, has_deadlines);
+        let is_reached = |length: u32| queue.limit.is_none_or(|limit| length <= limit.0);
+        let has_memory = queue.memory.is_some_and(|length| is_reached(length.0));
+        self.need("queue.memory", queue.memory.is_some(), "above the queue's `limit`", has_memory);
+        let is_met = queue.shed.values().any(|length| is_reached(length.0));
+        self.need("queue.shed", !queue.shed.is_empty(), "above the queue's `limit`", is_met);
+        let (is_given, is_met) =
+            (outages.recovery != Outages::default().recovery, outages.every.is_some() || has_memory);
+        self.need("outages.recovery", is_given, "without `every` or the queue's `memory`", is_met);
+    }
+
+    fn of_routing(&mut self, call: &Call, caller: &Component, system: &System) {
+        let (policy, shard_size) = (&call.policy, system.component(call.target).shard_size());
+        let reads_replicas = policy.read_from != ReadFrom::Primary;
+        let has_replicas = shard_size.is_some_and(|size| size > 1);
+        self.need(
+            "read-from",
+            reads_replicas,
+            "unless the target is a database with `replicas`",
+            has_replicas,
+        );
+        let mut need = |key, is_given, condition, is_met| match shard_size.is_some() && !reads_replicas {
+            true => self.need(key, is_given, "on a database without `read-from`", false),
+            false => self.need(key, is_given, condition, is_met),
+        };
+        let is_balanced = policy.fan_out.0 == 1 || policy.retries.0 > 0 || policy.hedge_after.is_some();
+        need("balancing", policy.balancing.is_some(), "on a `fan-out`, whose copies go in turn", is_balanced);
+        need("health-check", policy.health_check.is_some(), "", true);
+        let uses_loads = matches!(call.balancing, Balancing::TwoChoices | Balancing::LeastLoaded);
+        let condition = "unless `balancing` is `two-choices` or `least-loaded`";
+        need("load-refresh", policy.load_refresh.is_some(), condition, uses_loads);
+        let has_zone = system.machines[caller.node(0).index()].zone.is_some();
+        need("prefer-zone", policy.prefer_zone, "unless the caller is in one of the `zones`", has_zone);
+    }
+
+    fn of_retries(&mut self, policy: &file::Call, target: &Component) {
+        let default = file::Call::default();
+        let (retries, backs_off) = (policy.retries.0 > 0, policy.backoff.0 > Duration::ZERO);
+        self.need("backoff", backs_off, "without `retries`", retries);
+        self.need("jitter", policy.jitter != default.jitter, "without `backoff`", backs_off);
+        let (has_cap, is_met) = (
+            policy.max_backoff != default.max_backoff,
+            backs_off && policy.backoff.0 <= policy.max_backoff.0,
+        );
+        self.need("max-backoff", has_cap, "without a shorter `backoff`", is_met);
+        let hedges = policy.hedge_after.is_some();
+        self.need("budget", policy.budget.is_some(), "without `retries` or `hedge-after`", retries || hedges);
+        let has_interval = policy.probe_every != default.probe_every;
+        self.need("probe-every", has_interval, "without `breaker`", policy.breaker.is_some());
+        let is_in_time =
+            policy.hedge_after.zip(policy.timeout).is_none_or(|(delay, limit)| delay.0 < limit.0);
+        self.need("hedge-after", hedges, "unless it's shorter than `timeout`", is_in_time);
+        let (condition, is_met) = match hedges {
+            true => ("on a balancer or a queue, where no request waits", target.server.is_some()),
+            false => ("without `hedge-after`", false),
+        };
+        self.need("tied", policy.tied, condition, is_met);
+    }
+}
