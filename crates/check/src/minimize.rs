@@ -17,6 +17,8 @@ const MAX_OPERATIONS: usize = 2_000;
 const MAX_STRADDLING_WRITES: usize = 4;
 /// The suffix length at which to stop looking for a conflict that includes a write.
 const MAX_LOOKBACK: usize = 64;
+/// The number of failed updates that are tried as the cause of a violation. Each takes a check of its own.
+const MAX_SUSPECTS: usize = 4;
 /// A placeholder for an initial value that no operation observes.
 const UNOBSERVED_VALUE: &str = "something";
 
@@ -62,15 +64,18 @@ fn depends_on(dependent: &Operation, operation: &Operation) -> bool {
         }
 }
 
+fn check(
+    operations: Vec<Operation>,
+    initial: Option<&Atom>,
+    model: Model,
+    bytes: usize,
+) -> Option<OrderVerdict> {
+    let history = History::new(operations).ok()?.with_initial(initial.cloned());
+    Some(OrderChecker::new(history, model, Consistency::Linearizable, bytes).ok()?.finish().clone())
+}
+
 fn violates_linearizability(operations: Vec<Operation>, initial: Option<&Atom>, model: Model) -> bool {
-    let Ok(history) = History::new(operations) else { return false };
-    let checker = OrderChecker::new(
-        history.with_initial(initial.cloned()),
-        model,
-        Consistency::Linearizable,
-        MAX_BYTES,
-    );
-    checker.is_ok_and(|mut check| matches!(check.finish(), OrderVerdict::Violated(_)))
+    matches!(check(operations, initial, model, MAX_BYTES), Some(OrderVerdict::Violated(_)))
 }
 
 fn select(operations: &[Operation], indices: impl IntoIterator<Item = usize>) -> Vec<Operation> {
@@ -142,6 +147,35 @@ pub fn minimal_history(history: &History, model: Model, violation: &OrderViolati
     }
     let indices = shrink(&operations, |subset| violates_linearizability(subset, history.initial(), model))?;
     renumber(history, select(&operations, indices), history.initial().cloned())
+}
+
+/// Returns the index of a recent update that was reported as failed, but that would remove the violation if it had taken
+/// effect.
+pub fn effective_failure(history: &History, model: Model, violation: &OrderViolation) -> Option<usize> {
+    let prefix = history.prefix(violation.prefix?);
+    let is_relevant =
+        |(_, operation): &(usize, Operation)| Some(&operation.call.key) == violation.key.as_ref();
+    let (indices, operations): (Vec<_>, Vec<_>) =
+        prefix.operations().iter().cloned().enumerate().filter(is_relevant).unzip();
+    let as_unknown =
+        |at: usize| Operation { outcome: Outcome::Unknown, returned: None, ..operations[at].clone() };
+    let is_suspect = |&at: &usize| {
+        let (failed, later) = (&operations[at], &operations[at.saturating_sub(MAX_LOOKBACK)..]);
+        let succeeded = || later.iter().filter(|other| other.result().is_some());
+        let is_overwritten =
+            || succeeded().any(|other| failed.precedes(other) && effect_of(other) != Effect::Unchanged);
+        // Most compare-and-sets fail for good reason, and some old one would explain almost any stale read.
+        failed.outcome == Outcome::Failed
+            && !(matches!(failed.call.command, Command::Cas(..)) && is_overwritten())
+            && succeeded().any(|other| !other.precedes(failed) && depends_on(other, &as_unknown(at)))
+    };
+    let explains = |&at: &usize| {
+        let mut assumed = operations.clone();
+        assumed[at] = as_unknown(at);
+        matches!(check(assumed, history.initial(), model, 16 * MAX_BYTES), Some(OrderVerdict::Holds { .. }))
+    };
+    let recent = (0..operations.len()).rev().take(MAX_LOOKBACK);
+    recent.filter(is_suspect).take(MAX_SUSPECTS).find(explains).map(|at| indices[at])
 }
 
 /// Looks for a conflict among the last operations that doesn't depend on the value before them. This usually

@@ -11,6 +11,7 @@ use super::workload::{Workload, recognize};
 use super::{History, Operation, eventual, kafka, operations};
 use crate::isolation::{Anomaly, DataType, Isolation, Transactions};
 use crate::linear::{Consistency, OrderChecker, OrderVerdict};
+use crate::minimize::{effective_failure, minimal_history};
 use crate::spec::{Atom, Model};
 
 /// The maximum number of violations listed after the first.
@@ -70,6 +71,9 @@ pub struct Findings {
     /// For a set or broadcast with timestamps, how long each value took from being known to exist until
     /// reads stopped missing it, in nanoseconds and ascending order. Jepsen calls this the stable latency.
     pub stable_latencies: Vec<u64>,
+    /// The index of an update that was reported as failed, and that explains a violation of linearizability if it took
+    /// effect.
+    pub suspect: Option<usize>,
 }
 
 /// The source lines of an operation.
@@ -90,6 +94,15 @@ impl Witness {
 }
 
 impl Findings {
+    /// Makes `operations` the evidence and the witnesses, along with the suspect. All belong to `history`.
+    fn show<'a>(&mut self, operations: impl Iterator<Item = &'a Operation>, history: &'a History) {
+        let suspect = self.suspect.map(|index| &history.operations()[index]);
+        let shown: Vec<&Operation> = operations.filter(|it| Some(*it) != suspect).chain(suspect).collect();
+        self.evidence = shown.iter().map(|operation| history.describe_with_lines(operation)).collect();
+        self.witnesses = shown.iter().filter_map(|operation| Witness::of(operation, history)).collect();
+        self.witnesses.sort_unstable();
+    }
+
     pub(super) fn warn(&mut self, warning: impl AsRef<str>) {
         if !self.warnings.iter().any(|existing| existing == warning.as_ref()) {
             self.warnings.push(warning.as_ref().to_owned());
@@ -173,6 +186,19 @@ impl Report {
             }
             (Verdict::Valid, _) => tr!("valid"),
             (Verdict::Invalid, _) => tr!("invalid"),
+        }
+    }
+
+    /// Replaces the operations around a linearizability violation with a minimal set that has no valid order.
+    pub fn minimize(&mut self) {
+        if let Workload::Linearizable(model) = self.workload
+            && let Details::Order { history, verdict: OrderVerdict::Violated(violation) } = &self.details
+            && let Some(minimal) = minimal_history(history, model, violation)
+        {
+            let kept: Vec<_> = minimal.operations().iter().map(|it| minimal.line(it.invoked)).collect();
+            let operations =
+                history.operations().iter().filter(|it| kept.contains(&history.line(it.invoked)));
+            self.findings.show(operations, history);
         }
     }
 
@@ -271,11 +297,16 @@ fn record_order_verdict(report: &mut Report, search: &OrderChecker, verdict: Ord
             findings.line = violation.blamed.and_then(|index| history.line(operations[index].returned?));
             let involved = violation.involved.iter().filter(|index| Some(**index) != violation.blamed);
             let indices = violation.blamed.iter().chain(involved);
-            let shown = indices.map(|&index| &operations[index]);
-            findings.evidence =
-                shown.clone().map(|operation| history.describe_with_lines(operation)).collect();
-            findings.witnesses = shown.filter_map(|operation| Witness::of(operation, history)).collect();
-            findings.witnesses.sort_unstable();
+            if let Workload::Linearizable(model) = report.workload {
+                findings.suspect = effective_failure(history, model, violation);
+            }
+            findings.show(indices.map(|&index| &operations[index]), history);
+            if let Some(Operation { process, call, .. }) = findings.suspect.map(|index| &operations[index]) {
+                findings.summary = tr!(
+                    "{summary}; it would be valid if process {process}'s `{call}` had taken effect, but that was reported as failed",
+                    summary = findings.summary
+                );
+            }
             if !violation.shortest {
                 findings.warn(tr!(
                     "this may not be the earliest violation, because that search reached its limit"
@@ -417,7 +448,9 @@ fn check_transactions(
         findings.witnesses.dedup();
         let numbered = (1..).zip(&anomaly.transactions).map(|(number, text)| format!("T{number}: {text}"));
         findings.evidence = numbered.chain(anomaly.reasons.iter().cloned()).collect();
-        if let Some(weaker) = Isolation::ALL.into_iter().rfind(|level| *level < anomaly.violates) {
+        let weaker = Isolation::ALL.into_iter().rfind(|level| *level < anomaly.violates);
+        // A level that was asked for is what the system promises.
+        if let Some(weaker) = weaker.filter(|_| requested.is_none()) {
             findings.warn(tr!(
                 "no anomalies were found at the {isolation} level, so this is a bug only if the system promises more",
                 isolation = weaker.name()

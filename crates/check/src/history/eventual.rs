@@ -19,6 +19,8 @@ use super::record::Record;
 const QUIET_PERIOD_NS: i64 = 5_000_000_000;
 /// Beyond this many disjoint ranges of possible sums, only the minimum and maximum are tracked.
 const MAX_RANGES: usize = 1_024;
+/// The number of processes whose adds an explanation lists, and of terms in each sum.
+const MAX_TERMS: usize = 12;
 /// This many adds before the first read identify Jepsen's `set` workload, which reads only at the end. A
 /// workload that mixes adds and reads evenly starts that way about once in a million runs.
 const MIN_ADDS_BEFORE_FINAL_READ: usize = 20;
@@ -148,8 +150,43 @@ pub(super) fn check_counter(records: &[&Record<'_>], syntax: Syntax) -> Result<F
     }
     if findings.verdict != Verdict::Invalid {
         note_stale_reads(&mut findings, incorrect.values().filter(|(value, _)| is_possible(*value)).count());
+    } else {
+        findings.evidence.extend(describe_adds(records));
     }
     Ok(findings)
+}
+
+/// Lists a counter's adds: each process's acknowledged ones, those with an unknown outcome, and the failed ones.
+fn describe_adds(records: &[&Record<'_>]) -> Vec<String> {
+    let (mut acknowledged, mut unknown, mut failed) = (BTreeMap::<&str, Vec<i64>>::new(), vec![], vec![]);
+    for add in records.iter().filter(|record| !record.is_read()) {
+        let deltas = match add.status() {
+            EntryType::Ok => acknowledged.entry(&add.call.process).or_default(),
+            EntryType::Fail => &mut failed,
+            EntryType::Info | EntryType::Invoke => &mut unknown,
+        };
+        deltas.extend(add.call.value.as_integer());
+    }
+    let sum = |deltas: &[i64]| {
+        let terms: Vec<String> = deltas.iter().take(MAX_TERMS).map(i64::to_string).collect();
+        let rest = if deltas.len() > MAX_TERMS { " + …" } else { "" };
+        let total: i128 = deltas.iter().copied().map(i128::from).sum();
+        if terms.len() > 1 { format!("{}{rest} = {total}", terms.join(" + ")) } else { total.to_string() }
+    };
+    let mut processes = acknowledged.iter();
+    let describe = |(process, deltas): (&&str, &Vec<i64>)| {
+        tr!("acknowledged adds by process {process}: {sum}", sum = sum(deltas))
+    };
+    let mut lines: Vec<String> = processes.by_ref().take(MAX_TERMS).map(describe).collect();
+    let others: Vec<i64> = processes.flat_map(|(_, deltas)| deltas).copied().collect();
+    for (deltas, label) in [
+        (others, tr!("acknowledged adds by other processes")),
+        (unknown, tr!("adds with an unknown outcome, which may count")),
+        (failed, tr!("adds that were reported as failed, which must not count")),
+    ] {
+        lines.extend((!deltas.is_empty()).then(|| format!("{label}: {}", sum(&deltas))));
+    }
+    lines
 }
 
 fn note_stale_reads(findings: &mut Findings, count: usize) {
@@ -362,7 +399,7 @@ impl<'r, 'a> Elements<'r, 'a> {
         reads: &[&Record<'_>],
         findings: &mut Findings,
     ) -> Result<BTreeSet<u32>, HistoryError> {
-        let (mut stale, mut unexpected, mut has_failed_add) = (BTreeSet::new(), vec![], false);
+        let (mut stale, mut unexpected, mut failed_add) = (BTreeSet::new(), vec![], None);
         // Going backward, these are the elements that every later read returned.
         let mut never_missed: Vec<usize> = (0..self.list.len()).collect();
         for (position, &read) in reads.iter().rev().enumerate() {
@@ -376,7 +413,9 @@ impl<'r, 'a> Elements<'r, 'a> {
                 let is_new = std::mem::replace(&mut element.seen_by, read.invoked) != read.invoked;
                 observed +=
                     usize::from(is_new && element.add.is_ok() && element.add.last_event < read.invoked);
-                has_failed_add |= element.add.status() == EntryType::Fail;
+                if element.add.status() == EntryType::Fail {
+                    failed_add = Some(element.add);
+                }
                 element.is_stable |= position == 0;
                 if let Some(time) = read.last_entry().time {
                     element.known_at = Some(element.known_at.map_or(time, |known| known.min(time)));
@@ -397,8 +436,8 @@ impl<'r, 'a> Elements<'r, 'a> {
             let process = &read.call.process;
             findings.violation(read, &[], tr!("process {process} read {value}, which was never added"));
         }
-        if has_failed_add {
-            findings.warn(tr!("a read returned a value whose add was reported as failed"));
+        if let Some(add) = failed_add.map(Record::describe) {
+            findings.warn(tr!("a read returned a value whose add was reported as failed: {add}"));
         }
         Ok(stale)
     }

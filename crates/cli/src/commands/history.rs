@@ -12,7 +12,7 @@ use miette::{Result, miette};
 use serde_json::{Value, json};
 
 use crate::input;
-use crate::outcome::{Outcome, print, print_json};
+use crate::outcome::{Outcome, harmless, print, print_json};
 
 /// The search's memory limit in bytes, which can be higher here than in a browser.
 const MEMORY_LIMIT: usize = 1 << 30;
@@ -86,7 +86,7 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     if worst != Verdict::Invalid && !errors.is_empty() {
         return Err(miette!("{}", errors.join("\n")));
     }
-    errors.iter().for_each(|error| eprintln!("{error}"));
+    errors.iter().for_each(|error| eprintln!("{}", harmless(&error.to_string())));
     Ok(Outcome::from_passed(worst == Verdict::Valid))
 }
 

@@ -4,8 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_check::history::{self, Analysis, Details, Findings, Report, Verdict, Workload};
 use faultline_check::isolation::Isolation;
-use faultline_check::linear::OrderVerdict;
-use faultline_check::minimize::minimal_history;
 use faultline_sim::stats::percentile;
 use serde::Deserialize;
 
@@ -60,9 +58,9 @@ pub fn check(options: &Options, history: &str) -> Assessment {
     {
         return no_verdict(reason);
     }
-    minimize(&mut report);
+    report.minimize();
     let headline = report.headline().to_owned();
-    let Findings { verdict, summary, line, mut evidence, mut warnings, witnesses, stable_latencies } =
+    let Findings { verdict, summary, line, mut evidence, mut warnings, witnesses, stable_latencies, .. } =
         report.findings;
     evidence.extend(describe_clients(history, &witnesses));
     evidence.extend(describe_faults(history, &witnesses));
@@ -126,18 +124,6 @@ fn never_read(history: &str) -> Option<String> {
         let nodes = unread.join(", ");
         format!("no final read succeeded on {nodes}, so the run doesn't show that every node converged")
     })
-}
-
-/// Replaces the operations around a linearizability violation with a minimal set that has no valid order.
-fn minimize(report: &mut Report) {
-    if let Workload::Linearizable(model) = report.workload
-        && let Details::Order { history, verdict: OrderVerdict::Violated(violation) } = &report.details
-        && let Some(minimal) = minimal_history(history, model, violation)
-    {
-        let operations = minimal.operations().iter();
-        report.findings.evidence = operations.clone().map(|op| minimal.describe_with_lines(op)).collect();
-        report.findings.witnesses = operations.filter_map(|op| history::Witness::of(op, &minimal)).collect();
-    }
 }
 
 /// Says which node each witness's process talked to.

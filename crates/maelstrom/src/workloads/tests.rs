@@ -184,6 +184,47 @@ fn nodes_that_share_nothing_fail_with_a_few_witnesses() {
     }
 }
 
+/// Returns a history in which each operation, given as its function, argument, outcome and result, ends before the next.
+fn sequential(operations: &[(&str, Value, &str, Value)]) -> String {
+    let entries = (0..).zip(operations).flat_map(|(process, (f, argument, outcome, result))| {
+        let entry = |kind: &str, value| json!({ "type": kind, "process": process, "f": f, "value": value, "final?": *f == "read" });
+        [entry("invoke", argument), entry(outcome, result)]
+    });
+    entries.map(|entry| format!("{entry}\n")).collect()
+}
+
+#[test]
+fn a_failed_write_that_took_effect_is_named() {
+    let write = |value: u32, outcome| ("write", json!([0, value]), outcome, json!([0, value]));
+    let read = |value: u32| ("read", json!([0, null]), "ok", json!([0, value]));
+    let assess = |failed| {
+        check(
+            &options(Kind::LinKv),
+            &sequential(&[write(1, "ok"), write(2, "ok"), write(failed, "fail"), read(1)]),
+        )
+    };
+    let assessment = assess(1);
+    assert!(
+        assessment.summary.ends_with("had taken effect, but that was reported as failed"),
+        "{assessment:?}"
+    );
+    assert!(
+        assessment.evidence.iter().any(|line| line.starts_with("lines 5–6") && line.ends_with("(failed)"))
+    );
+    assert!(assessment.witnesses.iter().any(|witness| witness.invocation == 4));
+    assert!(!format!("{:?}", assess(3)).contains("failed"), "this one is a stale read");
+}
+
+#[test]
+fn a_wrong_counter_lists_its_adds() {
+    let add = |delta: u32, outcome| ("add", json!(delta), outcome, json!(delta));
+    let history = sequential(&[add(3, "ok"), add(4, "fail"), ("read", Value::Null, "ok", json!(7))]);
+    let evidence = check(&options(Kind::GCounter), &history).evidence;
+    let expected =
+        ["acknowledged adds by process 0: 3", "adds that were reported as failed, which must not count: 4"];
+    assert_eq!(evidence[1..], expected);
+}
+
 #[test]
 fn an_explanation_names_nearby_faults() {
     let fault = |value| json!({ "type": "info", "process": "nemesis", "f": "fault", "value": value });
@@ -228,6 +269,7 @@ fn totally_available_transactions_pass_only_the_weak_levels() {
     assert_eq!(assess("read-uncommitted").headline, "read uncommitted");
     assert_eq!(assess("read-committed,read-uncommitted").headline, "read committed");
     assert_eq!(assess("read-committed,snapshot-isolation").headline, "violates snapshot isolation");
+    assert_eq!(assess("serializable").warnings, [""; 0], "the level that was asked for is the promise");
     assert!(assess("read-atomic").warnings[0].ends_with("only read-committed was checked"));
     assert!(parse_options("--consistency-models serialisable").is_err());
 }
