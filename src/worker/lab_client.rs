@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use faultline_lab::ErrorKind;
 use faultline_lab::exercise::Exercise;
 use faultline_lab::judge::{CodeError, Report};
 use faultline_sim::Run;
@@ -18,7 +17,7 @@ use crate::ui::*;
 const CHECK_INTERVAL_MS: u32 = 250;
 /// The number of consecutive checks without a message after which the worker is terminated. Counting checks
 /// instead of elapsed time avoids false alarms after the page has been busy or suspended.
-const MAX_MISSED_CHECKS: u32 = 6;
+const MAX_MISSED_CHECKS: u32 = 12;
 
 type Listener = Rc<dyn Fn(LabResponse)>;
 
@@ -127,14 +126,7 @@ impl LabWorker {
             let check = Timeout::new(CHECK_INTERVAL_MS, move || self.watch(missed_checks + 1));
             return self.watchdog.set_value(Some(check));
         }
-        let message = tr!(
-            "This code got stuck and was stopped. Look for a slow regular expression, or a huge string or array"
-        );
-        self.abort(LabError::Code(CodeError {
-            kind: ErrorKind::Timeout,
-            message: message.to_owned(),
-            line: self.handler_line.get_value(),
-        }));
+        self.abort(LabError::Code(CodeError::stalled(self.handler_line.get_value())));
     }
 
     fn abort(self, error: LabError) {

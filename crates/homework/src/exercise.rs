@@ -37,7 +37,7 @@ pub fn grade_exercise(task: &Task) -> Mark {
 
 /// Returns `true` if the credit for `report` depends on how far the starter code gets with the same seed.
 pub fn needs_starter_report(report: &Report) -> bool {
-    report.verdict != Verdict::Passed && passed_stages(report) > 0
+    report.verdict == Verdict::Failed && passed_stages(report) > 0
 }
 
 fn passed_stages(report: &Report) -> usize {
@@ -49,6 +49,11 @@ fn passed_stages(report: &Report) -> usize {
 ///
 /// `starter` is the report on the starter code, if [`needs_starter_report`] asks for it.
 pub fn mark_exercise(exercise: &Exercise, task: &Task, report: &Report, starter: Option<&Report>) -> Mark {
+    if [Some(report), starter].into_iter().flatten().any(|it| it.verdict == Verdict::Undecided) {
+        let mark =
+            Mark::ungraded(&tr!("the code didn’t finish in time, perhaps because the computer was busy"));
+        return Mark { link: review_link(exercise, task, report), ..mark };
+    }
     let (passed, given) = (passed_stages(report), starter.map_or(0, passed_stages));
     let (total, code) = (report.stages.len(), task.answer.code.as_str());
     let mark = match (report.verdict, &report.failure, &report.error) {

@@ -18,8 +18,10 @@ pub enum ErrorKind {
     HiddenState,
     /// The code threw an exception.
     Exception,
-    /// The code ran for too long.
+    /// The code took too many steps.
     Timeout,
+    /// A watchdog stopped the code, which may be slow or may have had no share of the processor.
+    Stalled,
     /// Function calls are nested too deeply.
     Recursion,
     /// The code ran out of memory, or built a value that is too large.
@@ -50,6 +52,19 @@ impl CodeError {
         CodeError { kind, message: message.into(), line }
     }
 
+    /// Creates the error that a watchdog reports about the handler that starts on `line`.
+    pub fn stalled(line: Option<u32>) -> CodeError {
+        let message = tr!(
+            "This call didn’t finish in time, so there is no verdict. If the computer was busy, try again. Otherwise, look for a slow regular expression, or a huge string or array"
+        );
+        CodeError::new(ErrorKind::Stalled, message, line)
+    }
+
+    /// Returns `true` if the same code might work on another machine or at another time.
+    pub fn is_inconclusive(&self) -> bool {
+        matches!(self.kind, ErrorKind::Stalled | ErrorKind::Internal)
+    }
+
     /// Describes the error as the reason that a property is violated at `node`.
     pub(crate) fn evidence(&self, node: NodeId, name: &str) -> Evidence {
         let reason = match self.line {
@@ -65,6 +80,7 @@ impl CodeError {
         let after_file = stack.split_once("<input>:").map(|(_, rest)| rest);
         let line = after_file.and_then(|rest| rest.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok());
         let code = match message {
+            crate::interpreter::STALLED => return CodeError::stalled(line),
             _ if message.contains("interrupted") => "timeout",
             _ if message.contains("out of memory") || message.contains("too long") || message == "null" => {
                 "memory"

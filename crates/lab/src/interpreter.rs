@@ -30,8 +30,10 @@ pub const HEAP_BYTES: u32 = 8 << 20;
 /// and function calls, regardless of the machine's speed.
 pub const MAX_POLLS: u32 = 150;
 /// The real time after which a call is interrupted, in milliseconds. This is a backstop for loops over slow
-/// built-in functions, each of which counts as a single step.
+/// built-in functions, each of which counts as a single step. It never decides a verdict.
 pub const MAX_MILLIS: u32 = 1_000;
+/// The message of the error from a call that the clock, and not the count of polls, has interrupted.
+pub const STALLED: &str = "stalled";
 
 /// A QuickJS instance that has evaluated [`RUNTIME`].
 ///
@@ -70,6 +72,10 @@ pub(crate) fn call(request: &str, line: Option<u32>) -> Result<String, String> {
         if let Some(line) = line {
             interpreter.entering(line);
         }
-        interpreter.call(request)
+        // Calls are pure, so one that stalled because the process was suspended can simply be repeated.
+        match interpreter.call(request) {
+            Err(error) if error.starts_with(STALLED) => interpreter.call(request),
+            result => result,
+        }
     })
 }

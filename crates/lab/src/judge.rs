@@ -3,6 +3,7 @@
 //! Each stage runs its hostile scripts, seeded random runs, a guided exploration and a bounded search. The first
 //! failure is shrunk, replayed as an ordinary run and explained step by step. Every bound is a count of events or states, so the report
 //! depends only on the exercise, the code and the variant, and not on the machine or on how the work is sliced.
+//! A watchdog can only make the verdict [`Verdict::Undecided`].
 //!
 //! ```
 //! use faultline_lab::exercise::builtin;
@@ -26,6 +27,7 @@ mod report;
 mod scripted;
 mod settle;
 mod shrinker;
+mod waiting;
 
 use std::any::Any;
 use std::fmt;
@@ -44,7 +46,7 @@ pub use self::report::{Failure, Report, StageReport, StageStatus, Step, Verdict}
 use self::shrinker::Shrinker;
 pub use crate::CodeError;
 use crate::exercise::{Exercise, ExerciseError, Fault};
-use crate::{ErrorKind, Node};
+use crate::{ErrorKind, Node, inspect};
 
 const ADVERSARY: Purpose = Purpose::new("lab adversary");
 const EXPLORER: Purpose = Purpose::new("lab explorer");
@@ -109,7 +111,11 @@ impl Judge {
         let report = Report {
             exercise: exercise.slug.clone(),
             variant,
-            verdict: if error.is_some() { Verdict::Invalid } else { Verdict::Running },
+            verdict: match &error {
+                Some(error) if error.is_inconclusive() => Verdict::Undecided,
+                Some(_) => Verdict::Invalid,
+                None => Verdict::Running,
+            },
             stages: plans.iter().map(stage_report).collect(),
             error,
             failure: None,
@@ -157,6 +163,14 @@ impl Judge {
     fn step(&mut self) -> usize {
         let plan = &self.plans[self.stage];
         match &mut self.phase {
+            Phase::Shrinking(shrinker, _)
+                if let Some((_, error)) = inspect::error(&shrinker.best.world)
+                    && error.is_inconclusive() =>
+            {
+                (self.report.error, self.report.verdict) = (Some(error), Verdict::Undecided);
+                self.show_status(tr!("undecided"));
+                0
+            }
             Phase::Testing => self.test(),
             Phase::Exploring(explorer) if explorer.is_done(plan) => {
                 self.phase = Phase::Testing;

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use rquickjs::context::EvalOptions;
 use rquickjs::{Context, Ctx, Function, Persistent, Runtime};
 
-use crate::interpreter::{HEAP_BYTES, Interpreter, MAX_MILLIS, MAX_POLLS, RUNTIME};
+use crate::interpreter::{HEAP_BYTES, Interpreter, MAX_MILLIS, MAX_POLLS, RUNTIME, STALLED};
 
 /// Enough for the runtime's own limit on nested calls, and within the 2 MB stack of a spawned thread.
 const STACK_BYTES: usize = 1 << 20;
@@ -55,7 +55,14 @@ impl Interpreter for QuickJs {
         self.usage.set((Instant::now(), 0));
         self.context.with(|ctx| {
             let response = self.serve.clone().restore(&ctx).and_then(|serve| serve.call((request,)));
-            response.map_err(|error| describe(&ctx, &error))
+            response.map_err(|error| {
+                let text = describe(&ctx, &error);
+                let is_stalled = self.usage.get().1 <= MAX_POLLS;
+                text.strip_prefix("interrupted")
+                    .filter(|_| is_stalled)
+                    .map(|it| STALLED.to_owned() + it)
+                    .unwrap_or(text)
+            })
         })
     }
 }
@@ -72,13 +79,15 @@ fn describe(ctx: &Ctx<'_>, error: &rquickjs::Error) -> String {
     }
 }
 
-/// How long [`Supervisor`] waits for a response. The interrupt handler normally ends a call much sooner.
-const ABANDON_AFTER: Duration = Duration::from_millis(3 * MAX_MILLIS as u64);
+/// The number of times that [`Supervisor`] waits for a response, and for how long. A suspension of the process uses up
+/// only one wait. The interrupt handler normally ends a call much sooner.
+const WAITS: u32 = 30;
+const WAIT: Duration = Duration::from_millis(MAX_MILLIS as u64 / 10);
 
 /// An interpreter for untrusted code, which runs QuickJS on a thread of its own.
 ///
 /// QuickJS can't be interrupted inside a built-in function, and some take minutes on a huge sparse array. The
-/// supervisor abandons a call that outlasts its deadline and reports it as a timeout. The abandoned thread runs
+/// supervisor abandons a call that outlasts its deadline and reports it as stalled. The abandoned thread runs
 /// until the built-in returns or the process exits.
 #[derive(Debug, Default)]
 pub struct Supervisor {
@@ -115,13 +124,17 @@ impl Interpreter for Supervisor {
     }
 
     fn call(&mut self, request: &str) -> Result<String, String> {
-        let line = self.line.take();
+        let line = self.line;
         // A request starts with its verb, the program's key and the handler's name.
         let handler = request.split('\t').take(3).collect::<Vec<_>>().join("\t");
         if !self.stuck.contains(&handler) {
             let worker = self.worker.take().unwrap_or_else(Worker::spawn);
             worker.requests.send(request.to_owned()).map_err(|error| error.to_string())?;
-            match worker.responses.recv_timeout(ABANDON_AFTER) {
+            let mut waits = (0..WAITS).map(|_| worker.responses.recv_timeout(WAIT));
+            match waits
+                .find(|it| *it != Err(RecvTimeoutError::Timeout))
+                .unwrap_or(Err(RecvTimeoutError::Timeout))
+            {
                 Ok(response) => {
                     self.worker = Some(worker);
                     return response;
@@ -130,6 +143,38 @@ impl Interpreter for Supervisor {
                 Err(error) => return Err(error.to_string()),
             }
         }
-        Err(format!("interrupted\n{}", line.map_or(String::new(), |line| format!("at <input>:{line}"))))
+        Err(format!("{STALLED}\n{}", line.map_or(String::new(), |line| format!("at <input>:{line}"))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::exercise::builtin;
+    use crate::judge::{Verdict, judge};
+
+    /// An interpreter on a machine so busy that this many calls in a row stall, starting with the fourth.
+    struct Busy(QuickJs, u32, u32);
+
+    impl Interpreter for Busy {
+        fn call(&mut self, request: &str) -> Result<String, String> {
+            self.2 += 1;
+            if self.2 > 3 && self.2 - 3 <= self.1 {
+                Err(format!("{STALLED}\n"))
+            } else {
+                self.0.call(request)
+            }
+        }
+    }
+
+    #[test]
+    fn the_clock_never_fails_correct_code() {
+        for (stalls, verdict) in [(1, Verdict::Passed), (u32::MAX, Verdict::Undecided)] {
+            crate::interpreter::install(Box::new(Busy(QuickJs::new().unwrap(), stalls, 0)));
+            let echo = builtin("echo").unwrap();
+            // Results are cached by source.
+            let report = judge(&echo.exercise(), &format!("{}// {stalls}", echo.solution), 0).unwrap();
+            assert_eq!((report.verdict, report.failure), (verdict, None));
+        }
     }
 }

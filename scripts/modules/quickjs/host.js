@@ -25,7 +25,7 @@ function denySystemCalls(module, memory) {
  * in `crates/lab/src/interpreter.rs`.
  *
  * Resolves to an object whose `call(request)` returns the runtime's response. If the call is interrupted, it throws a
- * string with the exception's message and stack trace.
+ * string with the exception's message and stack trace. The message is `stalled` if the clock interrupted it.
  */
 export async function createInterpreter(wasm, runtime, heapBytes, maxPolls, maxMillis) {
   const module = await WebAssembly.compile(wasm);
@@ -63,7 +63,8 @@ export async function createInterpreter(wasm, runtime, heapBytes, maxPolls, maxM
     } catch (error) {
       if (error instanceof JSException) {
         error.handle.dispose();
-        throw `${error.message}\n${error.stack ?? ''}`;
+        const isStalled = error.message === 'interrupted' && polls <= maxPolls;
+        throw `${isStalled ? 'stalled' : error.message}\n${error.stack ?? ''}`;
       }
       if (spare) {
         [current, spare] = [boot(spare), null];

@@ -3,9 +3,7 @@
 use std::collections::VecDeque;
 
 use faultline_chunk::chunk;
-use faultline_homework::{
-    Gradebook, Item, Mark, Outcome, Task, load_exercise, mark_exercise, needs_starter_report,
-};
+use faultline_homework::{Gradebook, Item, Mark, Task, load_exercise, mark_exercise, needs_starter_report};
 use faultline_lab::exercise::Exercise;
 use faultline_lab::judge::Report;
 use js_sys::Date;
@@ -134,7 +132,7 @@ impl Grader {
                     });
                 }
                 Ok(report) => mark_exercise(&judged, &task, &report, None),
-                Err(LabError::Code(error)) => Mark::new(Outcome::Unsolved, error.message),
+                Err(LabError::Code(error)) => Mark::ungraded(&error.message),
                 Err(LabError::Other(reason)) => Mark::ungraded(&reason),
             };
             self.finish(generation, mark);
@@ -151,7 +149,7 @@ impl Grader {
         let on_done = move |result| {
             let mark = match result {
                 Ok(starter) => mark_exercise(&judged, &task, &report, Some(&starter)),
-                Err(LabError::Code(_)) => mark_exercise(&judged, &task, &report, None),
+                Err(LabError::Code(error)) => Mark::ungraded(&error.message),
                 Err(LabError::Other(reason)) => Mark::ungraded(&reason),
             };
             self.finish(generation, mark);

@@ -78,6 +78,10 @@ fn explanation(workspace: Workspace, failure: &Failure) -> View {
     let session = workspace.session;
     // The banner has room only for the first sentence, and can't show code.
     let detail = (failure.cause.is_some() || failure.headline.contains(". ")).then_some(&failure.headline);
+    let waiting = (!failure.waiting.is_empty()).then(|| {
+        let nodes = failure.waiting.iter().map(|text| view! { <li>{markdown::sentence(text)}</li> });
+        view! { <h3>{tr!("What each node is waiting for")}</h3><ul class="lab-waiting">{nodes.collect_view()}</ul> }
+    });
     let conclusion = Some(&failure.conclusion).filter(|text| !text.is_empty());
     view! {
         <section class="lab-card" aria-label=tr!("Shortest failing run") tabindex="0">
@@ -88,6 +92,7 @@ fn explanation(workspace: Workspace, failure: &Failure) -> View {
             {detail.map(|text| view! { <p class="lab-result failed">{markdown::sentence(text)}</p> })}
             {step_list(workspace, &failure.steps, failure.cause)}
             {conclusion.map(|text| view! { <p>{markdown::sentence(text)}</p> })}
+            {waiting}
             {move || output(session)}
         </section>
     }

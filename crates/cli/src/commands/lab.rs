@@ -129,6 +129,9 @@ fn check(args: &CheckArgs, json: bool) -> Result<Outcome> {
     } else {
         print(&format_report(&report, &args.solution));
     }
+    if report.verdict == Verdict::Undecided {
+        return Err(miette!("no verdict: the interpreter had to be stopped"));
+    }
     Ok(Outcome::from_passed(report.verdict == Verdict::Passed))
 }
 
@@ -164,6 +167,10 @@ fn format_failure(failure: &Failure, location: &str) -> String {
     }
     if !failure.conclusion.is_empty() {
         let _ = writeln!(text, "      {}", failure.conclusion);
+    }
+    if !failure.waiting.is_empty() {
+        text += "\nWhat each node is waiting for:\n";
+        failure.waiting.iter().for_each(|sentences| _ = writeln!(text, "   - {sentences}"));
     }
     text + "\n"
 }

@@ -4,6 +4,7 @@
 mod wrong_solutions;
 
 use assert_cmd::Command;
+use predicates::prelude::*;
 use predicates::str::contains;
 
 const ECHO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../lab/exercises/01-echo");
@@ -61,7 +62,11 @@ fn a_saved_run_replays_with_the_reported_digest() {
 }
 
 #[test]
-fn code_that_is_stuck_inside_a_built_in_is_abandoned() {
-    let source = "\nexport function echo() { for (;;) Array(2 ** 32 - 1).indexOf(1) }";
-    faultline(&["lab", "check", "echo", "-"]).write_stdin(source).assert().code(1).stdout(contains("-:2: "));
+fn code_that_is_stuck_inside_a_built_in_gets_no_verdict() {
+    let source = "\nexport function echo() { 'a'.repeat(2e6).indexOf('a'.repeat(1e6) + 'b') }";
+    faultline(&["lab", "check", "echo", "-"])
+        .write_stdin(source)
+        .assert()
+        .code(2)
+        .stdout(contains("-:2: ").and(contains("no verdict")));
 }

@@ -157,7 +157,7 @@ fn numbers(text: &str) -> impl Iterator<Item = u32> {
 }
 
 /// Returns the clients' values that appear in `value`, as a bit mask.
-fn values_in(value: &Value) -> u32 {
+pub(super) fn values_in(value: &Value) -> u32 {
     let indexes = numbers(value.text()).filter_map(|number| number.checked_sub(FIRST_VALUE));
     indexes.fold(0, |mask, index| mask | 1u32.checked_shl(index).unwrap_or(0))
 }

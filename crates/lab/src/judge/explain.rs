@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use faultline_i18n::{tr, trn};
+use faultline_model::NodeId;
 use faultline_sim::{AnyWorld, EventKind, Loss, Scenario, Timeline, VerdictView};
 
 use super::diagnosis::{diagnose, diagnose_stuck};
@@ -11,6 +12,7 @@ use super::narrator::{Scene, first_line, scenes};
 use super::plan::Plan;
 use super::replay::replay;
 use super::settle::{message_budget, unmet_goal};
+use super::waiting::Standstill;
 use super::{Failure, Step};
 use crate::inspect::{self, ActionKind};
 use crate::properties::SAFETY;
@@ -34,11 +36,14 @@ pub(super) fn explain(execution: &Execution, scenario: Scenario, plan: &Plan) ->
     let (mut timeline, events) = replay(scenario, &execution.trace[..length]);
     let scenes = scenes(&mut timeline);
     let first_settling = events.get(settle_start).copied().unwrap_or(u32::MAX);
+    let standstill = Standstill::new(execution, &scenes, first_settling);
     let finding = match execution.violation {
         Some(Violation::OverBudget) => over_budget(execution, plan, &scenes),
         Some(Violation::Flood) => flood(&timeline, &scenes, first_settling),
         Some(Violation::Safety(property)) => unsafe_state(property, &timeline, &scenes),
-        Some(Violation::Liveness) | None => stuck(execution, &mut timeline, &scenes, first_settling),
+        Some(Violation::Liveness) | None => {
+            stuck(execution, &standstill, &mut timeline, &scenes, first_settling)
+        }
     };
     let (Finding { property, headline, nodes, line, steps, conclusion }, mut run) =
         (finding, timeline.to_run());
@@ -46,9 +51,20 @@ pub(super) fn explain(execution: &Execution, scenario: Scenario, plan: &Plan) ->
     // An error in the code is more to the point than any other line.
     let error = inspect::error(&execution.world).map(|(_, error)| error);
     let line = error.as_ref().map_or(line, |error| error.line);
-    let (evidence, trace) = (headline.clone(), timeline.digest_hex());
-    let mut failure =
-        Failure { property, headline, evidence, cause: None, nodes, line, steps, conclusion, run, trace };
+    let (evidence, trace, waiting) = (headline.clone(), timeline.digest_hex(), vec![]);
+    let mut failure = Failure {
+        property,
+        headline,
+        evidence,
+        cause: None,
+        nodes,
+        line,
+        steps,
+        conclusion,
+        waiting,
+        run,
+        trace,
+    };
     let cause = match execution.violation {
         _ if error.is_some() => None,
         Some(Violation::Safety(SAFETY)) => diagnose(&timeline, &scenes, &failure.steps),
@@ -64,6 +80,10 @@ pub(super) fn explain(execution: &Execution, scenario: Scenario, plan: &Plan) ->
         );
         failure.steps[cause.step].line = cause.line;
         (failure.headline, failure.cause, failure.line) = (cause.headline, Some(cause.step), cause.line);
+    }
+    if execution.violation == Some(Violation::Liveness) && error.is_none() && plan.nodes.len() > 1 {
+        let describe = |node: &NodeId| standstill.describe(*node, &timeline, &failure.steps);
+        failure.waiting = plan.nodes.iter().map(describe).filter(|text| !text.is_empty()).collect();
     }
     failure
 }
@@ -122,15 +142,32 @@ fn unsafe_state(property: &str, timeline: &Timeline, scenes: &[Scene]) -> Findin
 }
 
 /// Explains a liveness failure, and moves the cursor back to the point where the outcome is clear.
-fn stuck(execution: &Execution, timeline: &mut Timeline, scenes: &[Scene], first_settling: u32) -> Finding {
+fn stuck(
+    execution: &Execution,
+    standstill: &Standstill<'_>,
+    timeline: &mut Timeline,
+    scenes: &[Scene],
+    first_settling: u32,
+) -> Finding {
     let finding = Finding::from(unmet_goal(&execution.world));
-    let steps = list_steps(timeline, scenes, first_settling);
+    let cast = timeline.world().cast();
+    let last_changes: Vec<u32> =
+        cast.iter().filter_map(|(node, _)| Some(standstill.last_change(node)?.number)).collect();
+    let steps = list_steps(timeline, scenes, first_settling, &last_changes);
     let is_listed = |scene: &&Scene| steps.iter().any(|step| step.event == scene.number);
-    let loss = scenes.iter().filter(is_listed).rfind(|scene| matches!(scene.event.kind, EventKind::Lost(_)));
-    let line = match loss {
-        Some(scene) => scene.message.as_ref().and_then(|message| message.line),
-        None => steps.iter().rev().find_map(|step| step.line),
+    // A node that stays down can't resend a message, or receive one.
+    let is_loss = |scene: &&Scene| {
+        let is_up = |node| execution.world.system().is_up(node);
+        matches!(scene.event.kind, EventKind::Lost(_))
+            && is_up(scene.event.node)
+            && scene.event.peer.is_some_and(is_up)
     };
+    let loss = scenes.iter().filter(is_listed).rfind(is_loss);
+    let blamed = finding.nodes.first().and_then(|name| standstill.line(cast.find(name)?));
+    let sent_by = loss.and_then(|scene| scene.message.as_ref()?.line);
+    let line =
+        if execution.next_pending(|_| true).is_some() { blamed.or(sent_by) } else { sent_by.or(blamed) };
+    let line = line.or_else(|| steps.iter().rev().find_map(|step| step.line));
     let conclusion = match loss.and_then(|scene| scene.event.peer) {
         _ if execution.next_pending(|_| true).is_some() => {
             let last_step = steps.last().map_or(0, |step| step.event);
@@ -157,7 +194,7 @@ fn stuck(execution: &Execution, timeline: &mut Timeline, scenes: &[Scene], first
 }
 
 fn flood(timeline: &Timeline, scenes: &[Scene], first_settling: u32) -> Finding {
-    let mut steps = list_steps(timeline, scenes, first_settling);
+    let mut steps = list_steps(timeline, scenes, first_settling, &[]);
     steps.truncate(2 * MAX_SETTLING_STEPS);
     Finding {
         property: MESSAGE_FLOOD.to_owned(),
@@ -228,8 +265,8 @@ fn traffic(scenes: &[Scene]) -> Vec<Traffic> {
 }
 
 /// Describes a run that gets stuck. Retries are listed once, and from event `first_settling` on, it lists only repairs,
-/// requests and the first few other events that make a difference.
-fn list_steps(timeline: &Timeline, scenes: &[Scene], first_settling: u32) -> Vec<Step> {
+/// requests, the first few other events that make a difference, and the events in `required`.
+fn list_steps(timeline: &Timeline, scenes: &[Scene], first_settling: u32, required: &[u32]) -> Vec<Step> {
     // Each step, with the number of times it occurs before the next intervention.
     let mut steps: Vec<(Step, u32)> = vec![];
     let (mut settling_steps, mut since_intervention) = (0, 0);
@@ -238,6 +275,8 @@ fn list_steps(timeline: &Timeline, scenes: &[Scene], first_settling: u32) -> Vec
         let is_settling = scene.number >= first_settling;
         if scene.event.kind.is_intervention() {
             since_intervention = steps.len() + 1;
+        } else if required.contains(&scene.number) {
+            settling_steps = (settling_steps + usize::from(is_settling)).min(MAX_SETTLING_STEPS);
         } else if let Some((_, count)) =
             steps[since_intervention..].iter_mut().find(|(it, _)| it.text == step.text)
         {

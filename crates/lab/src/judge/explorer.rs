@@ -35,7 +35,7 @@ const SETTLING_SHARE_WITHOUT_REQUESTS: usize = 45;
 /// The percentage of calls after which an unfinished survey stops.
 const SURVEY_SHARE: usize = 65;
 /// The most calls that drills add to the exploration, as a percentage.
-const DRILL_SHARE: usize = 20;
+const DRILL_SHARE: usize = 40;
 /// The number of values that the survey's first leader takes. Its rival takes one, so a log can become shorter.
 const FIRST_BATCH: u32 = 3;
 

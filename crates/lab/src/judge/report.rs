@@ -17,7 +17,7 @@ pub struct Report {
     pub verdict: Verdict,
     /// One entry for every stage of the exercise, including those that weren't reached.
     pub stages: Vec<StageReport>,
-    /// The reason the code can't run, if the verdict is [`Verdict::Invalid`].
+    /// The reason the code can't run, if the verdict is [`Verdict::Invalid`] or [`Verdict::Undecided`].
     pub error: Option<CodeError>,
     /// The failing run, if the verdict is [`Verdict::Failed`].
     pub failure: Option<Failure>,
@@ -37,6 +37,8 @@ pub enum Verdict {
     Failed,
     /// The code doesn't load, because of a syntax error, for example.
     Invalid,
+    /// The interpreter stalled or broke, which says nothing about the code.
+    Undecided,
 }
 
 /// The result of one stage.
@@ -96,6 +98,8 @@ pub struct Failure {
     pub steps: Vec<Step>,
     /// Closing sentences, such as why the system is stuck or what shows the mistake. May be empty.
     pub conclusion: String,
+    /// For a run that gets stuck, a few sentences about each node: what it waits for, or what it keeps repeating.
+    pub waiting: Vec<String>,
     /// The run, with its cursor at the end. It may continue past the last step's event.
     pub run: Run,
     /// The digest of the run's trace, as `faultline validate` prints it.

@@ -40,6 +40,9 @@ impl Workload for Consensus {
         }
         let Some((second, different)) = decisions.find(|(_, value)| *value != chosen) else { return Ok(()) };
         let (chosen, other, different) = (compact(chosen), view.name(second), compact(different));
+        if first == second {
+            return violation(tr!("{node} decides on both {chosen} and {different}"), &[first]);
+        }
         violation(tr!("{node} decides on {chosen}, but {other} decides on {different}"), &[first, second])
     }
 

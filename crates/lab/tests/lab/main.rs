@@ -3,5 +3,6 @@
 mod causes;
 mod exercises;
 mod judge;
+mod regressions;
 mod runtime;
 mod wrong_solutions;

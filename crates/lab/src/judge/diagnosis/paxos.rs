@@ -104,7 +104,9 @@ fn wrong_value(history: &History, call: &Call) -> Option<Cause> {
         let acceptance = history.up_to(promiser).find(|it| accepts(history, it))?;
         Some((history.round(acceptance)?, acceptance, promiser, &promise.input))
     });
-    let (highest, acceptance, promiser, promise) = reports.max_by_key(|(round, ..)| round.clone())?;
+    let reports: Vec<_> = reports.collect();
+    let due_report = reports.iter().max_by_key(|(round, ..)| round)?;
+    let (highest, acceptance, ..) = due_report.clone();
     let (due, proposed) = (value(history, &acceptance.input)?, value(history, &proposal.body)?);
     // A proposer that is its own acceptor, without messages, may know of a higher ballot than any promise reports.
     let is_own =
@@ -115,8 +117,17 @@ fn wrong_value(history: &History, call: &Call) -> Option<Cause> {
     if due == proposed || is_local && history.up_to(call).any(has_accepted_higher) {
         return None;
     }
-    let is_reported = |round: &Round| any_part(promise, &|part| Round::new(part) == *round);
-    let has_value = contains(promise, due);
+    let mentions = |promise: &Json, round: &Round| any_part(promise, &|part| Round::new(part) == *round);
+    // The proposer is right to trust a promise that overstates the ballot of the value that it chose.
+    let overstated = reports.iter().find(|(round, acceptance, _, promise)| {
+        value(history, &acceptance.input) == Some(proposed)
+            && contains(promise, proposed)
+            && !mentions(promise, round)
+    });
+    let is_faithful = contains(due_report.3, due) && mentions(due_report.3, &highest);
+    let (highest, acceptance, promiser, promise) =
+        overstated.filter(|_| is_faithful).unwrap_or(due_report).clone();
+    let due = value(history, &acceptance.input)?;
     let (node, acceptor, due, proposed) = (call.name(), acceptance.name(), excerpt(due), excerpt(proposed));
     let detail = tr!(
         "{acceptor} accepts {due} in ballot {highest} in step {first}, and sends {promise} in step {second}, but {node} proposes {proposed} in step {third}.",
@@ -125,7 +136,7 @@ fn wrong_value(history: &History, call: &Call) -> Option<Cause> {
         second = promiser.step,
         third = call.step
     );
-    if has_value && is_reported(&highest) {
+    if is_faithful && overstated.is_none() {
         let headline =
             tr!("{node} proposes {proposed}, although the highest ballot in its promises has {due}");
         return Some(Cause::new(call, line_choosing(call).or(proposal.line), headline, detail));
@@ -133,7 +144,7 @@ fn wrong_value(history: &History, call: &Call) -> Option<Cause> {
     restart::forgotten(history, acceptance, promiser, &detail).or_else(|| {
         let mut older =
             history.up_to(acceptance).filter(|it| accepts(history, it)).filter_map(|it| history.round(it));
-        Some(if older.any(|round| is_reported(&round)) || !acceptance.changes_state() {
+        Some(if older.any(|round| mentions(promise, &round)) || !acceptance.changes_state() {
             let headline = tr!("{acceptor} accepts {due} in ballot {highest}, but doesn’t record that");
             Cause::new(acceptance, history.answer(acceptance)?.line, headline, detail)
         } else {

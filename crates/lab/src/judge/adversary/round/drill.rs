@@ -6,9 +6,10 @@
 use faultline_model::NodeId;
 use faultline_sim::Action;
 
-use super::{ALL_HOPS, Round};
+use super::{ALL_HOPS, Round, Tactic};
 use crate::exercise::Fault;
-use crate::judge::execution::Move;
+use crate::judge::coverage::values_in;
+use crate::judge::execution::{Execution, Move};
 use crate::judge::plan::Plan;
 use crate::judge::settle::settle;
 
@@ -30,6 +31,12 @@ pub(in crate::judge) enum Step {
     Repair,
     /// The leader works with the group until a node emits an event, and no longer.
     Announce,
+    /// The leader works with the group until its partner has this many values on disk, and no longer.
+    Leak(u32),
+    /// The leader plays one of the survey's tactics.
+    Play(Tactic),
+    /// The leader starts a ballot, and gets a second try if the first is refused.
+    Decide,
     /// From now on, a node restarts if it speaks before its write is durable.
     Ambush,
     /// The group restarts.
@@ -55,8 +62,45 @@ pub(in crate::judge) fn drills(plan: &Plan) -> Vec<Vec<Phase>> {
         ..3 => vec![],
         _ if plan.templates.is_empty() => vec![succession(plan)],
         _ if plan.has_campaigns() => divergence(plan),
-        _ => vec![],
+        _ => ballots(plan),
     }
+}
+
+/// Nodes restart between competing ballots, which shows whether an acceptor's disk keeps its promise and its vote apart.
+fn ballots(plan: &Plan) -> Vec<Vec<Phase>> {
+    use Step::{Decide, Play, Restart};
+    use Tactic::{Reach, Resume, Stall};
+    let restart = |position: usize| (vec![plan.nodes[position]], vec![Restart]);
+    // One node votes for a value, and the other two choose another. That node then promises an even higher ballot.
+    let stale_vote = |stale: usize, a: usize, b: usize| {
+        let promises = vec![
+            vec![pair(plan, stale, a, &[Play(Stall(2)), Play(Stall(2))])],
+            vec![pair(plan, b, stale, &[Restart, Play(Stall(1))])],
+            vec![],
+        ];
+        let last = |(leader, partner)| vec![all(plan, 0, &[Restart]), pair(plan, leader, partner, &[Decide])];
+        vec![
+            vec![vec![pair(plan, 0, 1, &[Play(Reach(stale))])]],
+            vec![vec![pair(plan, a, b, &[Decide])], vec![restart(a), pair(plan, b, a, &[Decide])]],
+            promises,
+            [(stale, a), (a, stale), (stale, b), (b, stale)].map(last).into(),
+        ]
+    };
+    // Node 1 promises two ballots in turn, with or without a vote before them. It restarts, and then both carry on.
+    let resume = |leader| pair(plan, leader, 1, &[Play(Resume)]);
+    let broken_promise = vec![
+        vec![vec![], vec![pair(plan, 0, 1, &[Play(Reach(1))])], vec![pair(plan, 2, 1, &[Play(Reach(0))])]],
+        vec![
+            vec![pair(plan, 0, 1, &[Play(Stall(2))])],
+            vec![pair(plan, 0, 1, &[Play(Stall(2)), Play(Stall(2))])],
+        ],
+        vec![vec![pair(plan, 2, 1, &[Play(Stall(2))])], vec![pair(plan, 2, 1, &[Decide])]],
+        vec![
+            vec![resume(0), resume(2)],
+            vec![resume(0), all(plan, 0, &[Restart]), pair(plan, 2, 0, &[Decide])],
+        ],
+    ];
+    vec![stale_vote(0, 1, 2), stale_vote(1, 2, 0), broken_promise]
 }
 
 /// Nodes lead one after another, and learn that they're deposed from a request, from a reply or not at all. Then
@@ -87,7 +131,7 @@ fn succession(plan: &Plan) -> Vec<Phase> {
 /// Node 0 takes values that nobody else gets, node 1 takes over and takes others, and then one log replaces the other.
 /// A restart afterward shows whether the disks have kept up.
 fn divergence(plan: &Plan) -> Vec<Vec<Phase>> {
-    use Step::{Ambush, Announce, Elect, Repair, Restart, Settle, Share, Write};
+    use Step::{Ambush, Announce, Elect, Leak, Repair, Restart, Settle, Share, Write};
     let audit = |leader, voter| pair(plan, leader, voter, &[Restart, Elect, Write(1), Repair]);
     let prefix = |common: &u32| vec![all(plan, 0, &[Elect, Share(*common), Repair])];
     let prefixes = |lengths: &[u32]| Phase::from_iter(lengths.iter().map(prefix));
@@ -108,6 +152,8 @@ fn divergence(plan: &Plan) -> Vec<Vec<Phase>> {
         vec![pair(plan, 1, 0, &[Elect, Write(1), Repair]), audit(0, 2)],
         vec![pair(plan, 0, 2, &[Elect, Write(1), Announce]), audit(1, 2)],
     ];
+    // The first batches of a long stale tail reach node 2. A shorter log replaces them, and then node 0 tries again.
+    let leak = |count| vec![pair(plan, 0, 2, &[Elect, Leak(count)]), audit(1, 2), audit(0, 2)];
     let mut endings = outages(plan);
     endings.push(vec![all(plan, 0, &[Settle]), audit(0, 2)]);
     // Short logs come first, because their failures are easier to read.
@@ -117,8 +163,11 @@ fn divergence(plan: &Plan) -> Vec<Vec<Phase>> {
         vec![prefixes(&[2]), vec![outvote((2, 2))], endings],
         vec![prefixes(&[8, MANY]), [(1, 1), (3, 2)].map(outvote).into(), catch_up.clone()],
         vec![prefixes(&[0]), [(MANY, 1), (1, MANY)].map(hoard).into(), overwrite.clone()],
-        vec![prefixes(&[0]), vec![outvote((2, MANY))], catch_up],
-        vec![vec![bare_prefix], vec![hoard((1, 1))], overwrite],
+        vec![prefixes(&[0]), vec![hoard((MANY, 1))], [1, 6, MANY / 2 + 1].map(leak).into()],
+        vec![prefixes(&[0]), vec![outvote((2, MANY))], catch_up.clone()],
+        vec![vec![bare_prefix], vec![hoard((1, 1))], overwrite.clone()],
+        vec![prefixes(&[0]), [(MANY, 2), (MANY, MANY)].map(outvote).into(), catch_up],
+        vec![prefixes(&[0]), vec![hoard((MANY, MANY))], overwrite],
     ]
 }
 
@@ -167,7 +216,22 @@ impl Round<'_, '_> {
                         self.exchange(REPAIR_HOPS);
                     }
                 }
-                Step::Announce => self.announce(),
+                Step::Announce => {
+                    let emitted = self.adversary.execution.emitted.len();
+                    self.work_until(&|execution| execution.emitted.len() > emitted);
+                }
+                Step::Leak(count) => {
+                    let partner = self.group[1];
+                    let held = |execution: &Execution| {
+                        execution.world.state(partner).disk.as_ref().map_or(0, values_in)
+                    };
+                    self.work_until(&|execution| held(execution).count_ones() >= count);
+                }
+                Step::Play(tactic) => drop(self.play_tactic(tactic)),
+                Step::Decide => {
+                    _ = self.time_out() || self.write();
+                    self.finish_work();
+                }
                 Step::Ambush => self.style.ambush_rate = 100,
                 Step::Restart => self.group.clone().into_iter().for_each(|node| self.restart(node)),
                 Step::Prod(hops) => {
@@ -181,10 +245,9 @@ impl Round<'_, '_> {
         }
     }
 
-    fn announce(&mut self) {
-        let emitted = self.adversary.execution.emitted.len();
+    fn work_until(&mut self, is_done: &dyn Fn(&Execution) -> bool) {
         for _ in 0..REPAIR_HOPS {
-            if self.adversary.execution.emitted.len() > emitted || self.queue.is_empty() && !self.time_out() {
+            if is_done(self.adversary.execution) || self.queue.is_empty() && !self.time_out() {
                 break;
             }
             self.exchange(1);

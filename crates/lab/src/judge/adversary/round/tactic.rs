@@ -35,7 +35,7 @@ pub(in crate::judge) enum Tactic {
 impl Round<'_, '_> {
     /// Plays a tactic, leaving copies of all messages if the stage has duplicates. Returns `false` if it doesn't
     /// apply, as when the leader isn't elected.
-    pub fn play_tactic(mut self, tactic: Tactic) -> bool {
+    pub fn play_tactic(&mut self, tactic: Tactic) -> bool {
         self.style.leaves_copies = self.adversary.faults.contains(&Fault::Duplicate);
         if !self.open(tactic) {
             return false;

@@ -1,0 +1,58 @@
+//! Solutions written outside the project, most of them after a public bug report.
+
+use faultline_lab::exercise::builtin;
+use faultline_lab::judge::{Failure, Report, Verdict, judge};
+
+fn check(slug: &str, file: &str) -> Report {
+    let path = format!("{}/tests/regressions/{file}.js", env!("CARGO_MANIFEST_DIR"));
+    judge(&builtin(slug).unwrap().exercise(), &std::fs::read_to_string(path).unwrap(), 0).unwrap()
+}
+
+fn failure(slug: &str, bug: &str) -> Failure {
+    check(slug, &format!("wrong-{slug}-{bug}")).failure.expect("the bug is found")
+}
+
+#[test]
+fn a_restart_between_competing_ballots_exposes_a_promise_reported_as_a_vote() {
+    let failure = failure("paxos", "reports-promise-as-accepted");
+    assert!(failure.evidence.contains("decides on"));
+    assert!(
+        failure.headline.ends_with("has `na` on disk, but `init` doesn’t restore it"),
+        "{}",
+        failure.headline
+    );
+}
+
+#[test]
+fn batches_expose_a_stale_tail_that_survives_an_overwrite() {
+    assert!(failure("replicated-log", "overwrite-keeps-tail").evidence.contains("at index"));
+}
+
+#[test]
+fn a_stuck_run_shows_the_node_that_has_no_timer() {
+    let failure = failure("leader-election", "deposed-without-timer");
+    let waiting = failure.waiting.join("\n");
+    assert!(waiting.contains("n0 has no timer set") && waiting.contains("is down"), "{waiting}");
+    assert!(!failure.conclusion.contains("resend"), "{}", failure.conclusion);
+    assert_eq!(failure.line, Some(15));
+}
+
+#[test]
+fn a_stuck_run_shows_the_message_that_keeps_being_refused() {
+    let failure = failure("paxos", "waits-for-majority-of-refusals");
+    let waiting = failure.waiting.join("\n");
+    assert!(
+        waiting.contains("`again` timer keeps firing") && waiting.contains("sends the same `p"),
+        "{waiting}"
+    );
+    assert!(waiting.contains("keeps receiving `nope"), "{waiting}");
+    assert_eq!(failure.line, Some(23));
+}
+
+#[test]
+#[ignore = "slow"]
+fn full_searches_pass_the_correct_solutions() {
+    for slug in ["leader-election", "paxos", "replicated-log"] {
+        assert_eq!(check(slug, &format!("right-{slug}")).verdict, Verdict::Passed, "{slug}");
+    }
+}
