@@ -64,6 +64,22 @@ test('a zip from Canvas is graded into its gradebook', { tag: '@core' }, async (
   expect(content.toString()).toBe(gradebook.replace('ana,A,', 'ana,A,10'));
 });
 
+test('Moodle’s gradebook export is filled in on the teacher’s scale', async ({ page }) => {
+  const item = 'own-puzzle/charge-her-twice';
+  const gradebook = '"First name","Last name","Email address","Assignment: Week 1 (Real)"\nAna,Pérez,ana@example.com,-\n';
+  const download = async () => (await new Exchange(page).download(() => button(page, 'Download gradebook').click())).content.toString();
+  await page.goto('homework/grade/');
+  await upload(page, { 'a.json': submission('ana', item, { moves: MOVES }, { files: { [item]: PUZZLE } }), 'export.csv': gradebook });
+  await expect(page.getByText('1 score filled in.')).toBeVisible({ timeout: 30_000 });
+  await expect(page.locator('.homework-roster .notice')).toContainText('100');
+  expect(await download()).toContain('ana@example.com,100');
+  await page.getByLabel('Maximum grade in Moodle').fill('none');
+  await expect(button(page, 'Download gradebook')).toBeDisabled();
+  await page.getByLabel('Maximum grade in Moodle').fill('20');
+  await expectAccessible(page, 'the maximum grade');
+  expect(await download()).toContain('ana@example.com,20');
+});
+
 test('grading can be canceled and resumed, and a mark opens the run', async ({ page, context }) => {
   // The worker can't finish without the puzzle, which leaves time to cancel.
   const release = await holdRequests(page, '**/lesson.json');

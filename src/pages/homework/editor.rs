@@ -236,7 +236,7 @@ impl Draft {
             <label for="homework-instructions">{tr!("Instructions")}</label>
             <textarea
                 id="homework-instructions" class="input" rows="2" maxlength=Assignment::MAX_INSTRUCTION_CHARS
-                placeholder=tr!("Which ID to use, and where to hand in the file") prop:value=instructions
+                placeholder=tr!("Which ID to use (an email address works best), and where to hand in the file") prop:value=instructions
                 on:input=move |event| self.options.update(|it| it.instructions = event_target_value(&event))
             ></textarea>
             <label for="homework-due">{tr!("Due date")}</label>

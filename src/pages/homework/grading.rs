@@ -86,10 +86,13 @@ impl Page {
     /// Renders the LMS's gradebook: who is missing or unmatched, and the button that downloads it with the scores.
     fn roster_card(self, name: String, roster: Roster) -> View {
         let is_busy = Memo::new(move |_| self.grader.progress.with(Option::is_some));
+        let maximum = RwSignal::new(Ok(None));
+        let field = roster.needs_maximum().then(|| maximum_field(maximum));
         let result = Memo::new(move |_| {
             let assignment = self.assignment.get().filter(|_| !is_busy.get())?;
-            let titles = self.titles.get();
-            self.rows.with(|rows| (!rows.is_empty()).then(|| roster.fill(assignment.title(), rows, &titles)))
+            let (titles, maximum) = (self.titles.get(), maximum.get().ok()?);
+            let fill = |rows: &[Row]| roster.fill(assignment.title(), rows, &titles, maximum);
+            self.rows.with(|rows| (!rows.is_empty()).then(|| fill(rows)))
         });
         let download = move |_| {
             let Some(FilledRoster { csv, .. }) = result.get_untracked() else { return };
@@ -102,14 +105,18 @@ impl Page {
             (!is_empty).then(|| view! { <h3>{heading}</h3><ul aria-label=heading tabindex="0">{lines}</ul> })
         };
         let details = move || match result.get() {
+            None if let Err(reason) = maximum.get() => alert(reason),
             None => {
                 view! { <p>{tr!("The scores will be filled in once the students’ files are graded.")}</p> }
             }
-            Some(FilledRoster { column, filled, missing, unreadable, flagged, unmatched, .. }) => view! {
+            Some(FilledRoster {
+                column, warning, filled, missing, unreadable, flagged, unmatched, ..
+            }) => view! {
                 <p>
                     {trn!("{n} score filled in.", "{n} scores filled in.", filled)}" "
                     {tr!("The column is “{column}”.")}
                 </p>
+                {warning.map(|warning| view! { <div class="notice warning" role="status"><p>{warning}</p></div> })}
                 {list(tr!("No file found"), missing)}
                 {list(tr!("Unreadable file"), unreadable)}
                 {list(tr!("Check before importing"), [unmatched, flagged].concat())}
@@ -119,6 +126,7 @@ impl Page {
         view! {
             <section class="homework-card homework-roster" aria-label=tr!("Gradebook")>
                 <h2>{tr!("Gradebook")}" "<small>{name}</small></h2>
+                {field}
                 {details}
                 <button type="button" class="btn p" disabled=is_pending on:click=download>{tr!("Download gradebook")}</button>
             </section>
@@ -147,7 +155,7 @@ impl Page {
         view! {
             <div class="homework-drop" class:over=is_dragging>
                 <b>{tr!("Drop the students’ files here")}</b>
-                <p>{tr!("The zip from Canvas or Moodle works too. Add your gradebook’s CSV to get it back with the scores.")}</p>
+                <p>{tr!("The zip from Canvas or Moodle works too. Add Canvas’s gradebook or Moodle’s grading worksheet to get it back with the scores.")}</p>
                 <button
                     id="homework-choose" type="button" class="btn p"
                     on:click=move |_| input.get_untracked().iter().for_each(|input| input.click())
@@ -304,6 +312,23 @@ impl Page {
                 </table>
             </div>
         }
+    }
+}
+
+/// Renders the field for the maximum grade, for a gradebook that doesn't give it.
+fn maximum_field(maximum: RwSignal<Result<Option<f64>, String>>) -> View {
+    let on_input = move |event| {
+        let text = event_target_value(&event);
+        maximum.set((!text.trim().is_empty()).then(|| Roster::parse_maximum(&text)).transpose());
+    };
+    view! {
+        <p class="homework-actions">
+            <label for="homework-maximum">{tr!("Maximum grade in Moodle")}</label>
+            <input
+                id="homework-maximum" class="input" type="text" inputmode="decimal" size="6" placeholder="100" autocomplete="off"
+                aria-invalid=move || maximum.with(Result::is_err).then_some("true") on:input=on_input
+            />
+        </p>
     }
 }
 

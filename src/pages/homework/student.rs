@@ -286,7 +286,7 @@ impl Desk {
         view! {
             <form class="homework-card homework-id" on:submit=submit>
                 <label for="student-id">{tr!("Student ID")}</label>
-                <p id="student-id-help">{tr!("Use the ID that your teacher knows you by, and check it for typos. Your work is tied to it, and doesn’t count under any other ID.")}</p>
+                <p id="student-id-help">{tr!("Use your school email address, unless your teacher asked for another ID, and check it for typos. Your work is tied to it, and doesn’t count under any other ID.")}</p>
                 <div class="homework-actions">
                     <input
                         id="student-id" class="input" type="text" maxlength=StudentId::MAX_CHARS autocomplete="username"

@@ -35,6 +35,9 @@ pub struct Args {
     /// Print this gradebook from Canvas or Moodle with the scores filled in.
     #[arg(long, value_name = "CSV")]
     gradebook: Option<PathBuf>,
+    /// The assignment's maximum grade, to scale the scores to. Moodle's gradebook export doesn't include it.
+    #[arg(long, value_name = "POINTS", requires = "gradebook", value_parser = Roster::parse_maximum)]
+    maximum: Option<f64>,
     /// Act as a Gradescope autograder: grade DIR/submission for the uploader in DIR/submission_metadata.json,
     /// and write DIR/results/results.json.
     #[arg(
@@ -63,7 +66,7 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     grade(&mut book, &mut puzzles);
     let (rows, title) = (book.rows(), book.assignment().map_or("", Assignment::title));
     let titles = titles(&book, &mut puzzles);
-    let filled = roster.map(|roster| roster.fill(title, &rows, &titles));
+    let filled = roster.map(|roster| roster.fill(title, &rows, &titles, args.maximum));
     if json {
         print_json(&json!({ "assignment": book.assignment(), "rows": rows, "gradebook": filled }))?;
     } else if let Some(filled) = &filled {
@@ -94,6 +97,10 @@ fn autograde(mut book: Gradebook, directory: &Path) -> Result<Outcome> {
     }
     let mut puzzles = Puzzles::new();
     grade(&mut book, &mut puzzles);
+    // Gradescope shows a failure as such, whereas a missing mark would count as 0.
+    if let Some(row) = book.rows().iter().find(|row| row.is_incomplete()) {
+        return Err(miette!("{} has no score yet. {}", row.file, row.notes.join(" ")));
+    }
     let results = gradescope::results(&book, &titles(&book, &mut puzzles), &metadata);
     let path = directory.join("results/results.json");
     let written = fs::create_dir_all(directory.join("results"))
@@ -170,7 +177,9 @@ fn titles(book: &Gradebook, puzzles: &mut Puzzles) -> Titles {
 }
 
 /// Lists what the gradebook's CSV can't show on standard error.
-fn report(FilledRoster { column, filled, missing, unreadable, flagged, unmatched, .. }: &FilledRoster) {
+fn report(roster: &FilledRoster) {
+    let FilledRoster { column, warning, filled, missing, unreadable, flagged, unmatched, .. } = roster;
+    warning.iter().for_each(|warning| eprintln!("warning: {warning} The option is --maximum."));
     let lists =
         [("flagged", flagged), ("unreadable", unreadable), ("missing", missing), ("unmatched", unmatched)];
     let lines =

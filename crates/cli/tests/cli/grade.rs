@@ -53,8 +53,11 @@ fn fills_in_a_gradebook_and_lists_who_is_missing() {
     fs::write(&path, "First name,Last name,Username\nAna,Pérez,ana\nBo,Li,bo\n").unwrap();
     grade(&["--gradebook", path.to_str().unwrap(), "-"], &solved().1)
         .code(1)
-        .stdout("First name,Last name,Username,Week 1\r\nAna,Pérez,ana,2\r\nBo,Li,bo,\r\n")
-        .stderr(contains("missing: Bo Li"));
+        .stdout("First name,Last name,Username,Week 1\r\nAna,Pérez,ana,100\r\nBo,Li,bo,\r\n")
+        .stderr(contains("missing: Bo Li").and(contains("--maximum")));
+    grade(&["--gradebook", path.to_str().unwrap(), "--maximum", "7,5", "-"], &solved().1)
+        .stdout(contains("ana,7.5"))
+        .stderr(contains("warning").not());
 }
 
 #[test]

@@ -348,12 +348,12 @@ fn a_canvas_gradebook_gets_the_scores_of_those_who_handed_them_in() {
         Points Possible,,,,,15.00,(read only)\r\n\"Pérez, Ana\",11,007,ana@example.edu,A,,\r\n\
         \"Li, Bo\",12,008,bo,A,,\r\n\"Roy, Cleo\",13,009,cleo,A,EX,\r\n\"Student, Test\",14,,f00,A,,\r\n";
     let roster = Roster::parse(csv.as_bytes()).unwrap();
-    let filled = roster.fill("Week 1", &rows, &Titles::new());
+    let filled = roster.fill("Week 1", &rows, &Titles::new(), None);
     assert_eq!(filled.csv, csv.replace(".edu,A,,", ".edu,A,7.5,"));
     assert_eq!((filled.missing, filled.unmatched.len()), (vec!["Roy, Cleo".to_owned()], 2));
     assert!(filled.unmatched[0].starts_with("Li, Bo handed in") && filled.unmatched[1].contains("ID zed"));
 
-    let added = roster.fill("Week 2", &rows, &Titles::new()).csv;
+    let added = roster.fill("Week 2", &rows, &Titles::new(), None).csv;
     for part in ["(77),Week 2,Current Score", "15.00,2,(read only)", ".edu,A,,1,\r\n"] {
         assert!(added.contains(part), "{added}");
     }
@@ -367,7 +367,7 @@ fn a_gradebook_tells_flagged_unreadable_and_missing_files_apart() {
         grade_zip(&zip(&[("ana_11_900_a.json", &copied), ("bo_12_901_b.json", "{"), ("c.pdf", "%PDF")]));
     let csv = "Student,ID,SIS Login ID,Section\r\nAna,11,ana,A\r\nBo,12,bo,A\r\nCleo,13,cleo,A\r\n";
     let titles = [(item(PUZZLE), "Twice".to_owned())].into();
-    let filled = Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows, &titles);
+    let filled = Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows, &titles, None);
     assert_eq!(filled.missing, ["Cleo"]);
     assert_eq!(filled.unreadable, ["Bo: This file can’t be graded: it’s cut off."]);
     assert_eq!(filled.flagged[0], "Ana: Twice: The moves were saved under another ID.");
@@ -382,7 +382,7 @@ fn moodle_worksheets_and_gradebooks_get_the_scores() {
         ("Bo Li_502_assignsubmission_file_first.json", &file("bo", &week, &[])),
         ("Bo Li_502_assignsubmission_file_second.json", &file("bo", &week, &[PUZZLE])),
     ]));
-    let fill = |csv: &str| Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows, &Titles::new());
+    let fill = |csv: &str| Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows, &Titles::new(), None);
     let worksheet = fill(
         "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum Grade\"\n\
          \"Participant 501\",\"Ana Pérez\",ana@example.edu,Submitted,,\"5,00\"\n\
@@ -395,10 +395,72 @@ fn moodle_worksheets_and_gradebooks_get_the_scores() {
     );
 
     let csv = "First name;Last name;ID number;Assignment: Week 1 (Real)\r\nAna;Pérez;U007;-\r\n";
-    assert_eq!(fill(csv).csv, csv.replace(";-", ";1"));
+    assert_eq!(fill(csv).csv, csv.replace(";-", ";50"));
+    assert!(fill(csv).warning.unwrap().contains("out of 100") && worksheet.warning.is_none());
+    let scaled = Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows, &Titles::new(), Some(15.0));
+    assert_eq!((scaled.csv, scaled.warning), (csv.replace(";-", ";7.5"), None));
     for other in ["", "a,b\n1,2", "Student,ID,Section\n"] {
         assert!(Roster::parse(other.as_bytes()).is_err(), "{other}");
     }
+}
+
+/// Fills a gradebook from files that have the given IDs, and scores of 25%, 50% and so on. Returns each person's score.
+fn scores(csv: &[u8], column: &str, files: &[(&str, &str)]) -> Vec<String> {
+    let row = |(score, (file, student)): (u8, &(&str, &str))| Row {
+        file: (*file).to_owned(),
+        student: Some(id(student)),
+        status: Status::Graded,
+        score: score.into(),
+        out_of: 4,
+        marks: vec![],
+        notes: vec![],
+    };
+    let rows: Vec<Row> = (1..).zip(files).map(row).collect();
+    let filled = Roster::parse(csv).unwrap().fill("Week 3", &rows, &Titles::new(), None).csv;
+    let mut headings = filled.lines().next().unwrap().split(',');
+    let position = headings.position(|heading| heading.trim_matches('"') == column).unwrap();
+    filled.lines().skip(1).map(|line| line.split(',').nth(position).unwrap().to_owned()).collect()
+}
+
+/// Like [`scores`], for the files in a zip that Moodle exported.
+fn scores_of_zip(csv: &[u8], column: &str, zip: &[u8]) -> Vec<String> {
+    let mut book = Gradebook::default();
+    book.add_upload("submissions.zip", zip);
+    let rows = book.rows();
+    let files: Vec<_> = rows.iter().map(|row| (&*row.file, row.student.as_ref().unwrap().as_str())).collect();
+    scores(csv, column, &files)
+}
+
+#[test]
+fn each_member_of_a_group_gets_its_score() {
+    let worksheet = include_bytes!("../moodle/teams-worksheet.csv");
+    let teams = include_bytes!("../moodle/teams-submissions.zip");
+    assert_eq!(scores_of_zip(worksheet, "Grade", teams), ["50", "25", "50"]);
+    let outsider = [("Team I_9_assignsubmission_file/a.json", "cy.wu@example.com")];
+    assert_eq!(scores(worksheet, "Grade", &outsider), ["", "", ""]);
+    let per_member = [("Team A-Cy Wu_7_assignsubmission_file_/a.json", "ana.perez@example.com")];
+    assert_eq!(scores(worksheet, "Grade", &per_member), ["", "", "25"]);
+    // Without the groups, a group's number still isn't a participant's.
+    let ungrouped = "Identifier,Full name,Grade,Maximum grade\nParticipant 9,Ana Pérez,,100\n";
+    assert_eq!(scores_of_zip(ungrouped.as_bytes(), "Grade", teams), [""]);
+}
+
+#[test]
+fn names_match_without_their_punctuation_unless_that_is_ambiguous() {
+    let (gradebook, column) =
+        (include_bytes!("../moodle/apostrophe-gradebook.csv"), "Assignment: Week 3 (Real)");
+    let zip = include_bytes!("../moodle/apostrophe-submissions.zip");
+    assert_eq!(scores_of_zip(gradebook, column, zip), ["25", "50", "-"]);
+    let twins =
+        "First name,Last name,Email address,Assignment: Week 3 (Real)\nBo,O'Brien,a@x,-\nBo,OBrien,b@x,-\n";
+    let file = "Bo OBrien_2_assignsubmission_file/a.json";
+    assert_eq!(scores(twins.as_bytes(), column, &[(file, "bobrien")]), ["-", "-"]);
+    assert_eq!(scores(twins.as_bytes(), column, &[(file, "a@x")]), ["25", "-"]);
+    let anonymous = "Identifier,Grade,Maximum grade\nParticipant 9,,100\n";
+    assert_eq!(
+        scores(anonymous.as_bytes(), "Grade", &[("Participant_9_assignsubmission_file/a.json", "x")]),
+        ["25"]
+    );
 }
 
 const POOL: [&str; 6] = ["lab/a", "lab/b", "lab/c", "lab/d", "lab/e", "lab/f"];
