@@ -13,11 +13,12 @@ mod outcome;
 mod parallel_search;
 mod timing;
 
+use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
-use outcome::Outcome;
+use outcome::{Outcome, harmless};
 
 /// Simulate distributed protocols, inject faults and check the results.
 #[derive(Debug, Parser)]
@@ -96,7 +97,13 @@ fn main() -> ExitCode {
         Ok(Outcome::Pass) => ExitCode::SUCCESS,
         Ok(Outcome::Fail) => ExitCode::from(1),
         Err(report) => {
-            eprintln!("{report:?}");
+            // On a terminal, the report has colors of its own.
+            let quotes_controls = report.chain().map(ToString::to_string).any(|it| harmless(&it) != it);
+            let text = format!("{report:?}");
+            eprintln!(
+                "{}",
+                if quotes_controls || !std::io::stderr().is_terminal() { harmless(&text) } else { text }
+            );
             ExitCode::from(2)
         }
     }

@@ -27,7 +27,14 @@ pub fn print_json(value: &impl Serialize) -> Result<()> {
     Ok(())
 }
 
-/// Writes to standard output, ignoring errors such as the broken pipe in `faultline run … | head`.
+/// Writes [`harmless`] text to standard output, ignoring errors such as the broken pipe in `faultline run … | head`.
 pub fn print(text: &str) {
-    let _ = std::io::stdout().lock().write_all(text.as_bytes());
+    let _ = std::io::stdout().lock().write_all(harmless(text).as_bytes());
+}
+
+/// Replaces the control characters other than tabs and line ends. Output quotes files, which mustn't be able to send
+/// commands to a terminal.
+pub fn harmless(text: &str) -> String {
+    let is_command = |c: char| c.is_control() && !matches!(c, '\t' | '\n');
+    text.split("\r\n").map(|line| line.replace(is_command, "\u{fffd}")).collect::<Vec<_>>().join("\r\n")
 }

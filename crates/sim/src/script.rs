@@ -202,6 +202,14 @@ impl Script {
         })
     }
 
+    /// Blanks the header, so that the script runs on any scenario. Line numbers don't change.
+    pub fn without_header(mut self) -> Script {
+        for line in &mut self.lines {
+            line.statement.take_if(|statement| matches!(statement, Statement::Header(_)));
+        }
+        self
+    }
+
     /// Returns `base` with the header's settings applied. Knobs set in the header take precedence over
     /// those in `base`.
     pub fn scenario(&self, base: Scenario) -> Scenario {

@@ -97,6 +97,8 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     if let Some(chaos) = &args.chaos {
         timeline.plan_chaos(chaos).into_diagnostic()?;
     }
+    // The header is part of the scenario by now, and the arguments may have overridden it.
+    let script = script.map(Script::without_header);
     let failure = script.as_ref().and_then(|script| script.run(&mut timeline).err());
     if failure.is_none() {
         run_to_limit(args, script.is_some() || args.replay.is_some(), &mut timeline)?;

@@ -309,3 +309,11 @@ fn experiment_result_is_independent_of_thread_count() {
     assert!(row["measured"].is_f64() && row["range"][0].is_f64());
     assert_eq!(sequential["trials"], 60);
 }
+
+#[test]
+fn arguments_override_a_scripts_header() {
+    let script = "protocol gossip\nnodes 4\nseed 1\nset k = 1\nrun 10ms\nexpect sites.live == 5\n";
+    let mut command = faultline();
+    command.args(["run", "--script", "-", "--set", "k=2", "--seed", "2", "--nodes", "5", "--json"]);
+    command.write_stdin(script).assert().code(0).stdout(contains("\"2\""));
+}
