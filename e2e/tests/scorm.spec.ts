@@ -2,6 +2,7 @@
 import type { Frame, Page } from '@playwright/test';
 import { answerFirstStepCorrectly, createHandout, lessonStatus, skipToEnd } from '../pages/handout';
 import { expect, test } from '../pages/fixtures';
+import { plainText } from '../pages/lesson';
 import { type ScormVersion, StrictLms } from '../pages/platform';
 
 const LESSON = 'message-loss';
@@ -62,6 +63,16 @@ for (const version of ['1.2', '2004'] as const) {
       await skipToEnd(lesson);
       expect(await grade()).toEqual({ passed: true, score: 0 });
       await answerFirstStepCorrectly(lesson);
+      expect(await grade()).toEqual({ passed: true, score: await currentScore(lesson) });
+    });
+
+    test('counts a first answer in the quiz', async ({ page }) => {
+      const { lesson, grade } = await launch(page, version);
+      await skipToEnd(lesson);
+      await lesson.getByRole('button', { name: /^Check yourself/ }).click();
+      const { quiz } = await lesson.evaluate(async (slug) => (await fetch(`lesson/${slug}/lesson.json`)).json(), LESSON);
+      const right = quiz[0].options.find((option: { right: boolean }) => option.right);
+      await lesson.getByRole('button', { name: plainText(right.text) }).click();
       expect(await grade()).toEqual({ passed: true, score: await currentScore(lesson) });
     });
 

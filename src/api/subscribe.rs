@@ -137,11 +137,12 @@ fn watch(session: Session, initial: Option<LessonStatus>, emit: impl Fn(&str, &J
             score: status.score,
         };
         // The record store also needs completions that were restored from an earlier visit.
-        if let Some(record_store) = &record_store
-            && status.completed
-            // Skipped questions can still be answered after the end, which raises the score.
-            && !previous.as_ref().is_some_and(|reported| reported.completed && reported.score >= status.score)
-        {
+        // The quiz and any skipped questions come after the end, and raise the score.
+        let has_new_result = status.completed
+            && !previous
+                .as_ref()
+                .is_some_and(|reported| reported.completed && reported.score >= status.score);
+        if let Some(record_store) = record_store.as_ref().filter(|_| has_new_result) {
             record_store.report_completion(status);
         }
         // Subscribers are notified only of changes.
@@ -155,7 +156,7 @@ fn watch(session: Session, initial: Option<LessonStatus>, emit: impl Fn(&str, &J
         for goal in status.goals.iter().filter(|goal| goal.met && !previous.goals_met.contains(&goal.id)) {
             emit("goal", &to_js(goal).unwrap_or_default());
         }
-        if status.completed && !previous.completed {
+        if has_new_result {
             emit("complete", &to_js(status).unwrap_or_default());
         }
         current

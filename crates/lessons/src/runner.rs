@@ -308,11 +308,13 @@ impl LessonRunner {
         (score(&self.progress.quiz), self.progress.quiz_retry.as_deref().and_then(score))
     }
 
-    /// Returns the fraction of the predictions and goals that the learner got right, from 0 to 1. Dares
-    /// don't count.
+    /// Returns the fraction of the predictions, goals and quiz questions that the learner got right, from 0 to 1. Only
+    /// first answers count, a missing one is wrong, and dares don't count.
     pub fn score(&self) -> f64 {
-        let question_count = self.lesson.steps.iter().filter(|step| step.has_prediction()).count();
-        let correct = self.progress.predictions.iter().filter(|answer| answer.correct).count();
+        let question_count =
+            self.lesson.steps.iter().filter(|step| step.has_prediction()).count() + self.lesson.quiz.len();
+        let correct = self.progress.predictions.iter().filter(|answer| answer.correct).count()
+            + self.progress.quiz.iter().filter(|answer| answer.correct).count();
         let correct_matchings = self
             .progress
             .matchings

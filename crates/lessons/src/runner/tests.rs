@@ -265,14 +265,18 @@ fn retrying_the_quiz_keeps_the_first_answers_on_record() {
 }
 
 #[test]
-fn score_counts_predictions_and_goals() {
+fn score_counts_predictions_goals_and_first_quiz_answers() {
     let mut runner = runner();
-    assert!(runner.score().abs() < f64::EPSILON);
+    let total = 3 + runner.lesson().quiz.len();
+    let points = |runner: &LessonRunner| (runner.score() * total as f64).round() as usize;
+    assert!(total > 3 && points(&runner) == 0);
     runner.predict(1);
     runner.complete_goal("lose", GoalCost { steps: 9, faults: 2 });
-    assert!((runner.score() - 2.0 / 3.0).abs() < 1e-9);
+    assert_eq!(points(&runner), 2);
     runner.complete_goal("crash-two", GoalCost { steps: 9, faults: 2 });
-    assert!((runner.score() - 1.0).abs() < f64::EPSILON);
+    assert_eq!(points(&runner), 3, "an unanswered question is wrong");
+    (0..total - 3).for_each(|question| _ = runner.answer_quiz(question, 0));
+    assert_eq!(points(&runner), total);
 }
 
 #[test]
