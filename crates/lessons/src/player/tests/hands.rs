@@ -100,6 +100,18 @@ fn undo_refunds_a_fault() {
 }
 
 #[test]
+fn undo_takes_back_both_directions_of_a_cut() {
+    let mut driver = open(2);
+    let length = driver.timeline.len();
+    for command in ["crash S3", "cut S1<->S2"] {
+        faultline_sim::perform(&mut driver.timeline, command).unwrap();
+    }
+    assert_eq!(driver.timeline.len(), length + 3);
+    driver.send(Input::Undo).unwrap();
+    assert_eq!(driver.timeline.len(), length + 1);
+}
+
+#[test]
 fn dead_end_leads_back_to_the_last_winnable_position() {
     let (mut driver, mut adviser) = (open(0), Adviser::default());
     driver.make("timeout S1");
