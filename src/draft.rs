@@ -1,25 +1,249 @@
-//! Draft storage. Session storage keeps tabs from overwriting each other's drafts, and local storage gives a
-//! new tab the most recent one. A draft that session storage refuses still survives a restart.
+//! The drafts of code, designs and lessons, in local storage.
+//!
+//! Tabs share that storage, so a tab that is about to overwrite another's draft first sets it aside. A reload brings
+//! back the tab's own text, even if storage has refused it.
 
-use web_sys::Storage;
+use serde::{Deserialize, Serialize};
 
 use crate::ui::*;
 use crate::visit;
 
-fn storages() -> [Option<Storage>; 2] {
-    [window().session_storage().ok().flatten(), window().local_storage().ok().flatten()]
+/// The number of replaced drafts that are kept for each piece of work.
+const MAX_EARLIER_DRAFTS: usize = 8;
+const VISIT_KEY: &str = "draft";
+
+/// The work on one exercise, design or lesson.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct SavedWork {
+    /// The text in the editor, unless it has never been edited.
+    pub draft: Option<String>,
+    /// The drafts that another tab, a link, a file or Reset replaced, most recent last.
+    pub earlier_drafts: Vec<String>,
+    /// The design that runs while the draft has an error.
+    pub last_valid: Option<String>,
+    /// The most recent code that passed, or the smallest such design.
+    pub passed: Option<String>,
+    /// The number of times that the code has been judged.
+    pub tries: u32,
+    /// The number of hints revealed.
+    pub hints: u32,
+    /// Whether the learner has opened the reference solution.
+    pub saw_solution: bool,
+    /// The choice of workload on the lab's blank page.
+    pub workload: Option<String>,
 }
 
-/// Returns the saved draft, preferring this tab's. Call once for each key, at startup.
-pub fn load(key: &str) -> Option<String> {
-    let mut storages = storages().into_iter().flatten();
-    let stored = || storages.find_map(|storage| storage.get_item(key).ok().flatten());
-    visit::take::<String>(key).or_else(stored).filter(|text| !text.trim().is_empty())
+/// The place of a [`SavedWork`] in storage.
+#[derive(Clone, Debug)]
+pub struct WorkKey(String);
+
+impl WorkKey {
+    /// Returns the key of the work on `slug`. `owner` keeps apart the assignments of students who share a browser, and
+    /// is `None` outside of assignments.
+    pub fn new(owner: Option<&str>, slug: &str) -> WorkKey {
+        WorkKey(format!("faultline.lab.work:{slug}:{}", owner.unwrap_or_default()))
+    }
+
+    /// Like [`WorkKey::new`], for a design problem. The visitor's own system has an empty `slug`.
+    pub fn design(owner: Option<&str>, slug: &str) -> WorkKey {
+        WorkKey::new(owner, &format!("design/{slug}"))
+    }
+
+    /// Reads the work. Returns the default if there is none or storage is blocked.
+    pub fn load(&self) -> SavedWork {
+        let text = local_storage().and_then(|storage| storage.get_item(&self.0).ok()?);
+        text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+    }
+
+    /// Stores the work. Returns `false` if storage is blocked or full.
+    pub fn store(&self, work: &SavedWork) -> bool {
+        let (Some(storage), Ok(text)) = (local_storage(), serde_json::to_string(work)) else { return false };
+        storage.set_item(&self.0, &text).is_ok()
+    }
 }
 
-/// Saves a draft. Returns `true` if either storage accepted it.
-pub fn save(key: &str, text: &str) -> bool {
-    let saved = storages().map(|storage| storage.is_some_and(|storage| storage.set_item(key, text).is_ok()));
-    visit::save(key, &(!saved[0]).then_some(text));
-    saved.contains(&true)
+impl SavedWork {
+    /// Keeps a draft that is about to be replaced, forgetting the oldest one if there are too many.
+    pub fn set_aside(&mut self, draft: &str) {
+        self.earlier_drafts.retain(|earlier| earlier != draft);
+        self.earlier_drafts.push(draft.to_owned());
+        if self.earlier_drafts.len() > MAX_EARLIER_DRAFTS {
+            self.earlier_drafts.remove(0);
+        }
+    }
+}
+
+/// One tab's copy of a [`SavedWork`].
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct TabCopy {
+    work: SavedWork,
+    /// The stored draft that this tab's text descends from.
+    base: Option<String>,
+    /// Whether storage refused the last change.
+    is_unsaved: bool,
+}
+
+impl TabCopy {
+    /// Applies `change` to this copy and to the `stored` work. Returns the work to store, and whether another tab's draft
+    /// had to be set aside in it.
+    fn merge(&mut self, stored: SavedWork, change: &dyn Fn(&mut SavedWork)) -> (SavedWork, bool) {
+        let (own, theirs) = (self.work.draft.clone(), stored.draft.clone());
+        if self.is_unsaved {
+            let mut earlier = stored.earlier_drafts;
+            earlier.retain(|draft| !self.work.earlier_drafts.contains(draft));
+            self.work.earlier_drafts.splice(..0, earlier);
+            self.work.passed = self.work.passed.take().or(stored.passed);
+        } else {
+            self.work = SavedWork { draft: own.clone(), ..stored };
+        }
+        change(&mut self.work);
+        if self.work.draft == own && (!self.is_unsaved || own == self.base) {
+            return (SavedWork { draft: theirs, ..self.work.clone() }, false);
+        }
+        let displaced = theirs.filter(|it| ![&self.base, &self.work.draft].contains(&&Some(it.clone())));
+        displaced.iter().for_each(|draft| self.work.set_aside(draft));
+        (self.work.clone(), displaced.is_some())
+    }
+}
+
+/// The work that a page is editing.
+#[derive(Clone, Copy)]
+pub struct Draft {
+    copy: RwSignal<TabCopy>,
+    /// Whether another tab's draft has been set aside since the user last dismissed that news.
+    pub has_conflict: RwSignal<bool>,
+    key: StoredValue<Option<WorkKey>>,
+}
+
+impl Draft {
+    /// Loads the work at `key`. Without one, nothing is loaded or stored. A page can have one draft.
+    pub fn open(key: Option<WorkKey>) -> Draft {
+        let work = key.as_ref().map(WorkKey::load).unwrap_or_default();
+        let copy = TabCopy { base: work.draft.clone(), work, is_unsaved: false };
+        let kept = visit::take::<TabCopy>(VISIT_KEY).filter(|it| it.is_unsaved || it.work.draft != copy.base);
+        let draft = Draft {
+            copy: RwSignal::new(copy),
+            has_conflict: RwSignal::new(false),
+            key: StoredValue::new(key),
+        };
+        if let Some(TabCopy { work, base, is_unsaved }) = kept {
+            draft.copy.update(|copy| match is_unsaved {
+                true => *copy = TabCopy { work: work.clone(), base, is_unsaved },
+                false => copy.base = base,
+            });
+            draft.update(|it| it.draft.clone_from(&work.draft));
+        }
+        on_window(leptos::ev::beforeunload, move |event| {
+            if !untrack(|| draft.is_saved()) {
+                event.prevent_default();
+            }
+        });
+        draft
+    }
+
+    /// Reads the work, with this tab's text as its draft. Reactive.
+    pub fn with<T>(self, read: impl FnOnce(&SavedWork) -> T) -> T {
+        self.copy.with(|copy| read(&copy.work))
+    }
+
+    /// Returns `false` while storage is blocked or full. Reactive.
+    pub fn is_saved(self) -> bool {
+        self.copy.with(|copy| !copy.is_unsaved)
+    }
+
+    /// Changes the work and stores it, keeping whatever other tabs have stored.
+    pub fn update(self, change: impl Fn(&mut SavedWork)) {
+        self.apply(&change);
+    }
+
+    fn apply(self, change: &dyn Fn(&mut SavedWork)) {
+        let Some(key) = self.key.get_value() else { return self.copy.update(|copy| change(&mut copy.work)) };
+        let mut copy = self.copy.get_untracked();
+        let (merged, has_conflict) = copy.merge(key.load(), change);
+        copy.is_unsaved = !key.store(&merged);
+        if !copy.is_unsaved && merged.draft == copy.work.draft {
+            copy.base = merged.draft;
+        }
+        visit::save(VISIT_KEY, &copy);
+        self.copy.set(copy);
+        if has_conflict {
+            self.has_conflict.set(true);
+        }
+    }
+
+    /// Returns the draft that was replaced last, for the editor to show. Any `current` text goes to the back of the
+    /// line, so nothing is lost, and repeating this visits every earlier draft.
+    pub fn take_earlier(self, current: Option<&str>) -> Option<String> {
+        let earlier = untrack(|| self.with(|work| work.earlier_drafts.last().cloned()))?;
+        self.update(|work| {
+            work.earlier_drafts.retain(|other| *other != earlier && Some(other.as_str()) != current);
+            work.earlier_drafts.splice(..0, current.map(str::to_owned));
+            work.draft = Some(earlier.clone());
+        });
+        self.has_conflict.set(false);
+        Some(earlier)
+    }
+
+    /// Renders the warning that storage is failing, and the news of a conflict, which ends with `advice`.
+    pub fn notices(self, advice: &'static str) -> View {
+        view! {
+            <Show when=move || self.has_conflict.get()>
+                <div class="notice" role="status">
+                    <p>{tr!("Another tab saved a different version, and both are kept.")}" "{advice}</p>
+                    <button type="button" class="btn square quiet" aria-label=tr!("Dismiss this message")
+                        on:click=move |_| self.has_conflict.set(false)>{crate::widgets::Icon::Close.view()}</button>
+                </div>
+            </Show>
+            <Show when=move || !self.is_saved()>
+                <div class="notice warning" role="status">
+                    <p>{tr!("This browser can’t store your draft. Download it before you close the page.")}</p>
+                </div>
+            </Show>
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn work(draft: &str, earlier: &[&str]) -> SavedWork {
+        let earlier_drafts = earlier.iter().map(|&it| it.to_owned()).collect();
+        SavedWork { draft: Some(draft.to_owned()), earlier_drafts, ..SavedWork::default() }
+    }
+
+    fn tab(text: &str) -> TabCopy {
+        TabCopy { work: work(text, &[]), base: Some(text.to_owned()), is_unsaved: false }
+    }
+
+    fn type_in(tab: &mut TabCopy, stored: SavedWork, text: &str) -> (SavedWork, bool) {
+        tab.merge(stored, &|work| work.draft = Some(text.to_owned()))
+    }
+
+    #[test]
+    fn an_edit_sets_aside_only_another_tabs_draft() {
+        assert_eq!(type_in(&mut tab("a"), work("a", &[]), "a "), (work("a ", &[]), false));
+        assert_eq!(
+            type_in(&mut tab("a"), work("solved", &["x"]), "a "),
+            (work("a ", &["x", "solved"]), true)
+        );
+    }
+
+    #[test]
+    fn other_changes_leave_another_tabs_draft_in_place() {
+        let mut stale = tab("a");
+        let (stored, has_conflict) = stale.merge(work("solved", &[]), &|work| work.hints += 1);
+        assert_eq!((stored.draft.as_deref(), stored.hints, has_conflict), (Some("solved"), 1, false));
+        assert_eq!(stale.work.draft.as_deref(), Some("a"));
+    }
+
+    #[test]
+    fn a_refused_draft_is_stored_with_the_next_change() {
+        let mut refused = TabCopy { work: work("new", &["mine"]), is_unsaved: true, ..tab("a") };
+        assert_eq!(
+            refused.merge(work("b", &["theirs"]), &|_| {}),
+            (work("new", &["theirs", "mine", "b"]), true)
+        );
+    }
 }

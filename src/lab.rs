@@ -10,7 +10,7 @@ use faultline_lessons::Href;
 use crate::location::query_parameter;
 
 pub use consent::{EMBED_SLUG, ask_for_consent, forward_linked_run, needs_consent};
-pub use storage::{SavedWork, custom_exercise, store_assigned_exercise, store_custom_exercise};
+pub use storage::{custom_exercise, store_assigned_exercise, store_custom_exercise};
 
 /// Lessons and their exercises, by slug. This repeats the exercise files, so that a lesson needn't download them.
 const LESSON_EXERCISES: [(&str, &str); 12] = [

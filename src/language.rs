@@ -51,7 +51,7 @@ pub async fn init() {
 /// Returns the language in the URL, or else the one that a handout was exported in, or else the one saved by
 /// an earlier visit. Embedded pages neither read nor save the visitor's choice.
 fn preferred(is_embedded: bool, document_language: Option<String>) -> Option<String> {
-    let storage = window().local_storage().ok().flatten().filter(|_| !is_embedded);
+    let storage = local_storage().filter(|_| !is_embedded);
     let query = window().location().search().unwrap_or_default();
     let mut parameters = query.trim_start_matches('?').split('&');
     if let Some(requested) =

@@ -50,6 +50,7 @@ use crate::widgets::{LazyPane, lazy, lazy_from};
 pub use assigned::{AssignedPane, ReviewPane};
 pub use custom_pane::{CustomLessonPane, LessonSource};
 pub use incidents::IncidentPane;
+pub use place::Place;
 pub use player::LessonPlayer;
 pub use puzzle::fetch_campaign;
 pub use review_card::{ReviewHost, review_card};

@@ -11,7 +11,6 @@ mod lab;
 mod lesson;
 mod not_found;
 mod sandbox;
-mod saved_design;
 mod trace;
 
 use std::rc::Rc;

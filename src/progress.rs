@@ -116,9 +116,11 @@ impl ProgressStore {
         self.progress.with(|progress| progress.due_review(slug, today()).cloned())
     }
 
-    /// Returns all progress. Reactive.
-    pub fn get(self) -> Progress {
-        self.progress.get()
+    /// Returns all progress, including any that other tabs have stored since this one loaded it.
+    pub fn latest(self) -> Progress {
+        let mut progress = self.key.and_then(|key| read(key).ok()).unwrap_or_default();
+        self.progress.with_untracked(|own| progress.merge(own));
+        progress
     }
 
     /// Returns `true` if no progress has been recorded. Reactive.
@@ -131,10 +133,11 @@ impl ProgressStore {
         self.update(|current| *current = progress.clone());
     }
 
-    /// Saves a lesson's progress.
+    /// Saves a lesson's progress, keeping any that another tab has made in it.
     pub fn save_lesson(self, slug: &str, record: &LessonProgress) {
+        let base = untrack(|| self.lesson(slug));
         self.update(|progress| {
-            progress.lessons.insert(slug.to_owned(), record.clone());
+            progress.lessons.entry(slug.to_owned()).or_default().update(&base, record);
             if find_lesson(slug).is_some() {
                 progress.latest_lesson = slug.to_owned();
             }
@@ -166,7 +169,7 @@ pub fn today() -> u32 {
 }
 
 fn storage() -> Result<web_sys::Storage, StorageError> {
-    window().local_storage().ok().flatten().ok_or(StorageError::Blocked)
+    local_storage().ok_or(StorageError::Blocked)
 }
 
 fn is_preview() -> bool {

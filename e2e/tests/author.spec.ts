@@ -9,6 +9,7 @@ import { Exchange } from '../pages/exchange';
 import { expect, test, waitForRender } from '../pages/fixtures';
 import { lessonStatus, skipToEnd, turnPage } from '../pages/handout';
 import { ScormAgainLms } from '../pages/platform';
+import { savedDraft } from '../pages/storage';
 
 const REMOTE_URL = 'https://lessons.example/one.md';
 
@@ -20,7 +21,7 @@ const answers = (frame: FrameLocator) => frame.locator('.answer');
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 /** Returns the whole text. The editor renders only the visible lines, so this reads the saved draft. */
-const source = (page: Page) => page.evaluate(() => sessionStorage.getItem('faultline.author') ?? '');
+const source = (page: Page) => savedDraft(page, 'author/lesson');
 
 /** Replaces the whole text, as if it had been pasted. */
 async function setSource(page: Page, text: string) {

@@ -2,9 +2,10 @@
 import type { Locator, Page } from '@playwright/test';
 import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
+import { savedDraft } from '../pages/storage';
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
-const draft = (page: Page) => page.evaluate(() => localStorage.getItem('faultline.design'));
+const draft = (page: Page) => savedDraft(page, 'design/');
 const seconds = async (page: Page) => parseInt(await page.locator('.design-clock').innerText());
 
 async function enter(page: Page, label: string, value: string) {
@@ -124,7 +125,7 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   expect(await draft(page)).toBe(broken);
   await expect(button(page, 'orders, database')).toBeVisible();
   await button(page, 'Undo').click();
-  expect(await draft(page)).toBe(broken!.replace('# Mine\nzones: 3\n', ''));
+  expect(await draft(page)).toBe(broken.replace('# Mine\nzones: 3\n', ''));
 });
 
 test('it can be edited by touch and by keyboard, and runs without workers', { tag: '@phone' }, async ({ page }) => {

@@ -6,6 +6,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible } from '../pages/axe';
 import { findCli } from '../pages/cli';
 import { expect, test } from '../pages/fixtures';
+import { savedDraft } from '../pages/storage';
 
 const exerciseFile = (path: string) => readFileSync(join(import.meta.dirname, '../../crates/lab/exercises', path), 'utf8');
 
@@ -20,8 +21,6 @@ const button = (page: Page, name: string) => page.getByRole('button', { name, ex
 const editor = (page: Page) => page.getByRole('textbox', { name: 'Your code' });
 const results = (page: Page) => page.getByRole('list', { name: 'Results', includeHidden: true });
 const failingRun = (page: Page) => page.getByRole('region', { name: 'Shortest failing run' });
-const savedDraft = (page: Page, slug: string) =>
-  page.evaluate((key) => JSON.parse(localStorage.getItem(key) ?? '{}').draft, `faultline.lab.work:${slug}:`);
 
 /** Replaces the code. `fill` won't do, because CodeMirror may reset the selection just after it gains focus. */
 async function write(page: Page, source: string) {
@@ -153,7 +152,7 @@ test('bad code gets a message at its line, and harms neither the page nor the dr
   }
   // No step budget applies inside a built-in function, so only the watchdog can stop this.
   await judge(page, echo("'a'.repeat(1e6).indexOf('a'.repeat(5e5) + 'b')"));
-  await expect(page.getByRole('alert').first()).toContainText(/Line 1: This code got stuck/);
+  await expect(page.getByRole('alert').first()).toContainText(/Line 1: This call didn’t finish in time, so there is no verdict/);
   await judge(page, echo(''));
   await expect(page.getByRole('heading', { name: 'Your code survived' })).toBeVisible();
 });

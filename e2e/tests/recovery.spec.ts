@@ -259,11 +259,13 @@ test('drafts survive a restart even if storage is blocked', { tag: '@core' }, as
     await crash(page);
     if (name === 'Title') await expect(editor).toHaveValue('// unfinished');
     else await expect(editor).toHaveText('// unfinished');
+    // The editors warn about leaving unsaved text, which must not hold up a restart.
+    page.removeAllListeners('dialog');
+    page.once('dialog', (dialog) => dialog.accept());
+    await page.goto('about:blank');
+    page.removeAllListeners('dialog');
+    page.on('dialog', () => expect(false, 'a dialog during a restart').toBe(true));
   }
-  // The lab warns about leaving unsaved code, which must not hold up a restart.
-  page.removeAllListeners('dialog');
-  page.once('dialog', (dialog) => dialog.accept());
-  await page.goto('about:blank');
 });
 
 test('embeds, handouts and SCORM packages restart with their answers', async ({ page, baseURL }, info) => {

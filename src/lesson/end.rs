@@ -85,7 +85,7 @@ fn next_link(player: LessonPlayer) -> View {
     if player.session().restrictions.with_value(|restrictions| restrictions.disables(Feature::Share)) {
         return ().into_view();
     }
-    let (progress, lesson) = (untrack(|| ProgressStore::provide().get()), player.lesson());
+    let (progress, lesson) = (ProgressStore::provide().latest(), player.lesson());
     let next = progress.lesson_after(&lesson.slug);
     let (href, label) = match next {
         Some(next) => (format!("lesson/{}/", next.slug), tr!("Next: {title}", title = translate(next.title))),

@@ -1,4 +1,4 @@
-//! The learner's place in a lesson, to which the app returns after a crash.
+//! The learner's place in a lesson, to which the app returns after a crash, or a reload during a task.
 
 use faultline_lessons::LessonProgress;
 use faultline_lessons::player::{Player, RunId};
@@ -48,10 +48,19 @@ impl Place {
         visit::save(KEY, &place);
     }
 
-    /// Returns the place at which the app crashed, if it did. After a failed restart, that's the start of the step.
+    /// Makes the next reload start the step again.
+    pub fn forget() {
+        visit::save(KEY, &());
+    }
+
+    /// Returns the place at which the app crashed, or at which a reload interrupted a task. After a failed restart,
+    /// that's the start of the step.
     pub fn recover() -> Option<Place> {
         match (visit::start(), visit::take::<Place>(KEY)) {
-            (Start::Normal, _) => None,
+            // The stored progress may be newer than the copy, or may have been cleared.
+            (Start::Normal, place) => {
+                place.filter(|place| !place.moves.is_empty()).map(|place| Place { progress: None, ..place })
+            }
             (Start::Restart, place) => place,
             (Start::Fresh, place) => {
                 place.map(|Place { screen, progress, .. }| Place { screen, progress, ..Place::default() })

@@ -70,7 +70,7 @@ impl LessonPlayer {
         LessonPlayer::start(session, store, lesson, screen, &Place::default())
     }
 
-    /// Like [`LessonPlayer::begin`], but after a crash, returns to the place where it happened.
+    /// Like [`LessonPlayer::begin`], but returns to the [`Place`] of a crash or a reload.
     pub fn resume(
         session: Session,
         store: ProgressStore,

@@ -17,7 +17,7 @@ use self::preview::Preview;
 use self::reference::{Names, Reference};
 use self::sheets::Sheet;
 use super::custom::{LessonCompiler, fetch_text};
-use crate::draft;
+use crate::draft::{Draft, WorkKey};
 use crate::exchange::{download, text_blob};
 use crate::page_url::PageUrl;
 use crate::ui::*;
@@ -25,7 +25,6 @@ use crate::widgets::editor::{CodeEditor, Editor, Language};
 use crate::widgets::{FileButton, Tabs, ThemeButton, focus_on};
 use crate::worker::{LessonPurpose, LessonResponse};
 
-const DRAFT_KEY: &str = "faultline.author";
 /// Delay between the last keystroke and recompiling.
 const DEBOUNCE_MS: u32 = 400;
 /// Size limit for an opened file.
@@ -40,6 +39,7 @@ const FORMAT_URL: &str = "author/format.json";
 #[derive(Clone, Copy)]
 pub struct AuthorState {
     editor: Editor,
+    draft: Draft,
     compiler: LessonCompiler,
     status: RwSignal<CompileStatus>,
     /// The most recent version of the lesson that had no errors.
@@ -71,9 +71,11 @@ pub fn Author(url: PageUrl) -> impl IntoView {
         Ok(_) => {}
         Err(message) => status.set(CompileStatus::Aborted(message)),
     });
-    let page = AuthorState { editor, compiler, status, lesson, last_action: RwSignal::new(None), debounce };
+    let draft = Draft::open(Some(WorkKey::new(None, "author/lesson")));
+    let page =
+        AuthorState { editor, draft, compiler, status, lesson, last_action: RwSignal::new(None), debounce };
     page.load_format(names);
-    let draft = draft::load(DRAFT_KEY);
+    let draft = untrack(|| draft.with(|work| work.draft.clone())).filter(|text| !text.trim().is_empty());
     let shows_intro = RwSignal::new(url.lesson.is_none() && draft.is_none());
     page.load_initial(url.lesson.clone(), draft);
     let (active_tab, restart_count) = (RwSignal::new(0), RwSignal::new(0));
@@ -106,6 +108,7 @@ pub fn Author(url: PageUrl) -> impl IntoView {
                 <div class="author-panes" id="author-tab-panel">
                     <section class="author-text" aria-label=tr!("Text")>
                         {move || shows_intro.get().then(|| intro(shows_intro))}
+                        {page.draft.notices(tr!("“Earlier draft” switches between them."))}
                         <div class="author-editor">{code_editor.view()}</div>
                         <Diagnostics editor status restart_count/>
                     </section>
@@ -163,6 +166,9 @@ fn Header(page: AuthorState) -> impl IntoView {
             <span class="grow"></span>
             <a class="btn quiet" href="guide/" target="_blank">{tr!("Guide")}</a>
             <button type="button" class="btn" on:click=move |_| page.open_bundled(TEMPLATE_URL.to_owned(), tr!("Started a new lesson."))>{tr!("New")}</button>
+            <Show when=move || page.draft.with(|work| !work.earlier_drafts.is_empty())>
+                <button type="button" class="btn" on:click=move |_| page.restore_draft()>{tr!("Earlier draft")}</button>
+            </Show>
             {Sheet::Start.button(sheet, tr!("Start from…"))}
             <FileButton label=tr!("Open…") accept=".md,.markdown,.txt,text/markdown,text/plain" on_select=move |file| page.open_file(file)/>
             <button type="button" class="btn" on:click=save>{tr!("Save")}</button>
@@ -225,11 +231,7 @@ impl AuthorState {
     fn handle_edit(self) {
         // The Undo button would now undo this edit instead of the action.
         self.last_action.maybe_update(|action| action.take_if(|(_, can_undo)| *can_undo).is_some());
-        if !draft::save(DRAFT_KEY, &self.text()) {
-            self.report(
-                tr!("This browser can’t store drafts. Save your work before you close the page.").to_owned(),
-            );
-        }
+        self.draft.update(|work| work.draft = Some(self.text()));
         self.status.update(CompileStatus::invalidate);
         self.debounce.set_value(Some(Timeout::new(DEBOUNCE_MS, move || {
             self.debounce.set_value(None);
@@ -242,6 +244,13 @@ impl AuthorState {
         let previous = self.text();
         self.editor.replace(text);
         self.last_action.set(Some((message, !previous.trim().is_empty() && previous != self.text())));
+    }
+
+    fn restore_draft(self) {
+        if let Some(earlier) = self.draft.take_earlier(Some(&self.text())) {
+            self.editor.replace(&earlier);
+            self.report(tr!("Your earlier draft is back.").to_owned());
+        }
     }
 
     /// Opens a lesson that ships with the site.

@@ -45,7 +45,10 @@ pub fn Design(url: PageUrl) -> impl IntoView {
                     {run::transport(page)}
                 </section>
                 {cover}
-                <div class="design-notice" role="status">{move || page.notice.get().map(|text| notice(page, text))}</div>
+                <div class="design-notice">
+                    <div role="status">{move || page.notice.get().map(|text| notice(page, text))}</div>
+                    {page.draft.notices(tr!("The other is under Open, in “Earlier drafts”."))}
+                </div>
                 {(!is_embed).then(|| side(page))}
             </main>
         </div>

@@ -43,7 +43,7 @@ pub fn details_button(on_toggle: fn(bool)) -> View {
 
 /// Returns `true` if the learner last left Details open.
 pub fn details_were_open() -> bool {
-    let storage = window().local_storage().ok().flatten();
+    let storage = local_storage();
     storage
         .and_then(|storage| storage.get_item(DETAILS_KEY).ok().flatten())
         .is_some_and(|value| value == "open")

@@ -85,8 +85,7 @@ fn bubble(stage: StageContext, remark: &Remark) -> View {
 /// In a lesson, explains each kind of gesture the first time that its handle is on the stage, and then the menus.
 fn show_tips(stage: StageContext) {
     let session = stage.session;
-    let storage = || window().local_storage().ok().flatten();
-    let shown = RwSignal::new(storage().and_then(|it| it.get_item(TIPS_KEY).ok()?).unwrap_or_default());
+    let shown = RwSignal::new(local_storage().and_then(|it| it.get_item(TIPS_KEY).ok()?).unwrap_or_default());
     let menu_tip = match use_media_query("(pointer: coarse)").get_untracked() {
         true => tr!("Touch and hold a machine for more faults"),
         false => tr!("Right-click a machine for more faults"),
@@ -121,7 +120,7 @@ fn show_tips(stage: StageContext) {
                 session.remark.set(Some(Remark::new(anchor, text.to_owned())));
                 shown.update(|shown| *shown = format!("{shown} {name}"));
                 // If storage is unavailable, the tip is shown once per page.
-                let _ = storage().map(|storage| storage.set_item(TIPS_KEY, &shown.get_untracked()));
+                let _ = local_storage().map(|storage| storage.set_item(TIPS_KEY, &shown.get_untracked()));
             }
         };
         set_timeout(show, TIP_DELAY);

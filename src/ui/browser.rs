@@ -90,3 +90,8 @@ pub fn use_media_query(query: &str) -> Signal<bool> {
     on_cleanup(move || stored.read_value().set_onchange(None));
     matches.into()
 }
+
+/// Returns local storage, unless the browser blocks it.
+pub fn local_storage() -> Option<web_sys::Storage> {
+    window().local_storage().ok().flatten()
+}

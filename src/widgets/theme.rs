@@ -31,7 +31,7 @@ pub fn ThemeButton() -> impl IntoView {
 
 /// Applies the theme to the document and adds its state to the context.
 pub fn apply(requested: Option<Theme>) -> ThemeState {
-    let saved = storage().and_then(|storage| storage.get_item(STORAGE_KEY).ok().flatten());
+    let saved = local_storage().and_then(|storage| storage.get_item(STORAGE_KEY).ok().flatten());
     let saved = saved.and_then(|name| Theme::from_name(&name)).unwrap_or_default();
     let state = ThemeState(RwSignal::new(requested.unwrap_or(saved)));
     provide_context(state);
@@ -48,11 +48,6 @@ pub fn apply(requested: Option<Theme>) -> ThemeState {
     state
 }
 
-/// Returns `None` if storage is blocked, as it can be in cross-origin frames.
-fn storage() -> Option<web_sys::Storage> {
-    window().local_storage().ok().flatten()
-}
-
 impl ThemeState {
     /// Switches to the next theme and saves the preference.
     pub fn cycle(self) {
@@ -63,7 +58,7 @@ impl ThemeState {
                 Theme::Dark => Theme::Auto,
             }
         });
-        if let Some(storage) = storage() {
+        if let Some(storage) = local_storage() {
             // If storage is full, the preference just isn't saved.
             let _ = storage.set_item(STORAGE_KEY, self.0.get_untracked().name());
         }

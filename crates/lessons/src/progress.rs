@@ -146,6 +146,17 @@ impl LessonProgress {
         (correct + correct_pairs, self.predictions.len() + pair_count)
     }
 
+    /// Applies a tab's change from `base` to `new`. If another tab has changed this record since, both keep their
+    /// progress, and the earlier answers stand.
+    pub fn update(&mut self, base: &LessonProgress, new: &LessonProgress) {
+        if self == base {
+            return self.clone_from(new);
+        }
+        self.merge(new);
+        self.step = new.step;
+        self.quiz_retry = new.quiz_retry.clone().or(self.quiz_retry.take());
+    }
+
     fn merge(&mut self, other: &LessonProgress) {
         if other.reached > self.reached {
             (self.step, self.reached) = (other.step, other.reached);
@@ -223,6 +234,20 @@ mod tests {
         assert!(progress.has_completed("raft-elections") && !progress.has_completed("paxos"));
         let with_unknown_field = r#"{"version":1,"lessons":{"x":{"step":3,"later":true}}}"#;
         assert_eq!(serde_json::from_str::<Progress>(with_unknown_field).unwrap().lessons["x"].step, 3);
+    }
+
+    #[test]
+    fn a_stale_tab_keeps_the_other_tabs_progress() {
+        let parse = |json: &str| serde_json::from_str::<LessonProgress>(json).unwrap();
+        let finished = parse(
+            r#"{"step":4,"reached":4,"completed":true,"stars":3,"quiz":[{"question":0,"option":1,"right":false}]}"#,
+        );
+        let stale = parse(r#"{"step":1,"reached":1,"quiz":[{"question":0,"option":2,"right":true}]}"#);
+        let mut stored = finished.clone();
+        stored.update(&LessonProgress::default(), &stale);
+        assert_eq!(stored, LessonProgress { step: 1, ..finished });
+        stored.update(&stored.clone(), &stale);
+        assert_eq!(stored, stale, "a tab that is up to date may start over");
     }
 
     #[test]

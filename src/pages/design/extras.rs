@@ -9,7 +9,7 @@ mod share;
 
 use std::rc::Rc;
 
-use faultline_system::{Problem, SharedDesign};
+use faultline_system::{Problem, SharedDesign, System};
 use js_sys::{Function, Reflect};
 use leptos::ev;
 use wasm_bindgen::JsCast;
@@ -17,9 +17,9 @@ use wasm_bindgen::JsCast;
 use self::compare::Compare;
 use self::problem::Attempt;
 use super::state::{Opening, Page, Panel};
+use crate::draft::WorkKey;
 use crate::location::query_parameter;
 use crate::page_url::{PageKind, PageUrl};
-use crate::pages::saved_design::SavedDesign;
 use crate::session::Feature;
 use crate::ui::*;
 use crate::widgets::Icon;
@@ -44,7 +44,7 @@ pub fn opening(url: &PageUrl) -> Opening {
     let (problem, (linked, warnings)) = (Problem::find(slug), read_link(url));
     // A teacher who opens a student's design works on a scratch copy. An ID has no capitals.
     let owner = query_parameter("owner").or_else(|| query_parameter("student").map(|_| "REVIEW".to_owned()));
-    let (saved, is_embed) = (SavedDesign::new(slug, owner), matches!(url.page, PageKind::Embed(_)));
+    let (saved, is_embed) = (WorkKey::design(owner.as_deref(), slug), matches!(url.page, PageKind::Embed(_)));
     let mut opening = Opening { saved: saved.clone(), is_embed, ..Opening::default() };
     if let Some(problem) = &problem {
         (opening.title, opening.default_text) = (problem.title.clone(), problem.system.clone());
@@ -52,9 +52,6 @@ pub fn opening(url: &PageUrl) -> Opening {
     }
     opening.seed = url.startup.seed.or(linked.as_ref().map(|it| it.seed)).unwrap_or(opening.seed);
     opening.linked_text = linked.as_ref().map(|it| it.text.clone());
-    if linked.is_some() && !is_embed {
-        saved.set_draft_aside();
-    }
     let (can_share, attempt) = (!url.restrictions.disables(Feature::Share), Attempt::new(&saved));
     let visit = Visit { problem, linked, warnings, is_embed, can_share, attempt };
     provide_context(StoredValue::new(Rc::new(visit)));
@@ -64,8 +61,12 @@ pub fn opening(url: &PageUrl) -> Opening {
 /// Returns the design in the URL's fragment, and a sentence about each thing that's wrong with the URL.
 fn read_link(url: &PageUrl) -> (Option<SharedDesign>, Vec<String>) {
     let (linked, mut warnings) = (url.startup.run.as_ref().map(SharedDesign::from_run), url.warnings.clone());
-    if linked == Some(None) {
-        warnings.push(tr!("This link doesn’t contain a system.").to_owned());
+    match &linked {
+        Some(None) => warnings.push(tr!("This link doesn’t contain a system.").to_owned()),
+        Some(Some(design)) => warnings.extend(System::parse(&design.text).err().map(|error| {
+            tr!("The system in this link can’t run: {reason}.", reason = error.message.replace('`', ""))
+        })),
+        None => {}
     }
     (linked.flatten(), warnings)
 }
@@ -105,6 +106,8 @@ fn follow_fragment(page: Page, compare: Compare) {
     on_window(ev::hashchange, move |_| {
         leptos::task::spawn_local(async move {
             match read_link(&PageUrl::current().await) {
+                // A page that starts from a link shows its text without making that the draft.
+                (Some(design), _) if System::parse(&design.text).is_err() => _ = window().location().reload(),
                 (Some(SharedDesign { text, seed, baseline }), _) => {
                     page.seed.set(seed);
                     page.open(&text, tr!("Opened the link. Undo brings your draft back.").to_owned());

@@ -10,13 +10,14 @@ use serde_json::Value;
 use wasm_bindgen::JsValue;
 
 use super::run::Run;
-use crate::draft;
-use crate::pages::saved_design::SavedDesign;
+use crate::draft::{Draft, WorkKey};
 use crate::ui::*;
 use crate::widgets::{focus_on, is_focus_lost, reveal};
 
 /// The delay between the last keystroke in the YAML and checking it.
 const DEBOUNCE_MS: u32 = 500;
+/// The most that an edit can add and still count as typing, as opposed to pasting.
+const MAX_KEYSTROKE_BYTES: usize = 64;
 const NOTICE_MS: u32 = 8_000;
 const MAX_UNDO_STEPS: usize = 200;
 
@@ -24,7 +25,7 @@ const MAX_UNDO_STEPS: usize = 200;
 #[derive(Clone)]
 pub struct Opening {
     /// The place of the draft in storage.
-    pub saved: SavedDesign,
+    pub saved: WorkKey,
     /// The text if there is no draft, which must be a valid system.
     pub default_text: String,
     /// A text to open instead of the draft. The draft is only overwritten once this is edited, and Undo returns to it.
@@ -43,7 +44,7 @@ impl Default for Opening {
         // The first line names a schema file in the repository.
         let example = EXAMPLE.split_once('\n').map_or(EXAMPLE, |(_, rest)| rest);
         Opening {
-            saved: SavedDesign::new("", None),
+            saved: WorkKey::design(None, ""),
             default_text: example.to_owned(),
             linked_text: None,
             seed: 1,
@@ -66,6 +67,7 @@ pub struct Panel {
 /// The contents of a [`Page`].
 pub struct Signals {
     pub opening: Opening,
+    pub draft: Draft,
     pub schema: Value,
     /// The document, which may be invalid.
     pub text: RwSignal<String>,
@@ -108,8 +110,13 @@ handle! {
 
 impl Page {
     pub fn new(opening: Opening) -> Page {
-        let load = |key: String| (!opening.is_embed).then(|| draft::load(&key)).flatten();
-        let (draft, last_valid) = (load(opening.saved.draft_key()), load(last_valid_key(&opening)));
+        let saved = Draft::open((!opening.is_embed).then(|| opening.saved.clone()));
+        let (draft, last_valid) =
+            untrack(|| saved.with(|work| (work.draft.clone(), work.last_valid.clone())));
+        let draft = draft.filter(|text| !text.trim().is_empty());
+        if let Some(draft) = draft.as_ref().filter(|_| opening.linked_text.is_some()) {
+            saved.update(|work| work.set_aside(draft));
+        }
         let text =
             opening.linked_text.clone().or(draft.clone()).unwrap_or_else(|| opening.default_text.clone());
         let error = System::parse(&text).err();
@@ -124,6 +131,7 @@ impl Page {
         let (valid_text, system) = (RwSignal::new(valid_text), RwSignal::new(Rc::new(system)));
         let graph = Memo::new(move |_| Graph::new(&system.read()));
         Page::from_signals(Signals {
+            draft: saved,
             schema: SystemFile::schema(),
             past: RwSignal::new(past),
             future: RwSignal::new(vec![]),
@@ -174,10 +182,9 @@ impl Page {
 
     /// Replaces the document with an unrelated one, and restarts the run. The old one is kept among the earlier drafts.
     pub fn open(self, text: &str, message: String) {
-        self.opening.saved.set_draft_aside();
+        self.draft.update(|work| work.draft.clone().iter().for_each(|draft| work.set_aside(draft)));
         self.selection.set(None);
-        self.record(text.to_owned());
-        self.check();
+        self.commit(text.to_owned());
         self.restart();
         self.notify(message);
     }
@@ -198,10 +205,13 @@ impl Page {
         if self.error.with_untracked(Option::is_some) {
             return Err(tr!("the YAML has an error, so fix or undo that first").to_owned());
         }
-        let (text, result) = change(&self.text.get_untracked(), &self.graph.get_untracked())?;
-        System::parse(&text).map_err(|error| error.message.replace('`', ""))?;
-        self.record(text);
-        self.check();
+        let before = self.text.get_untracked();
+        let (text, result) = change(&before, &self.graph.get_untracked())?;
+        let (text, removals) = edit::tidy(&before, text)?;
+        self.commit(text);
+        if !removals.is_empty() {
+            self.notify(tr!("Also removed from the file: {reasons}.", reasons = removals.join("; ")));
+        }
         Ok(result)
     }
 
@@ -222,14 +232,19 @@ impl Page {
 
     /// Takes a keystroke's change to the YAML. The draft is saved at once, and checked when the typing pauses.
     pub fn type_text(self, text: String) {
-        if self.text.with_untracked(|current| *current == text) {
+        let current = self.text.get_untracked();
+        if current == text {
             return;
         }
+        if text.len() > current.len() + MAX_KEYSTROKE_BYTES {
+            return self.commit(text);
+        }
         if self.debounce.with_value(Option::is_some) {
-            self.store(text)
+            self.text.set(text)
         } else {
             self.record(text)
         }
+        self.save();
         self.debounce.set_value(Some(Timeout::new(DEBOUNCE_MS, move || self.check())));
     }
 
@@ -252,9 +267,17 @@ impl Page {
     fn travel(self, from: RwSignal<Vec<String>>, to: RwSignal<Vec<String>>) {
         if let Some(text) = from.try_update(Vec::pop).flatten() {
             to.update(|to| to.push(self.text.get_untracked()));
-            self.store(text);
+            self.text.set(text);
             self.check();
+            self.save();
         }
+    }
+
+    /// Records, checks and saves a new text. In that order, a text that stops the page never becomes the draft.
+    fn commit(self, text: String) {
+        self.record(text);
+        self.check();
+        self.save();
     }
 
     /// Makes `text` the document, as a step that can be undone.
@@ -266,11 +289,11 @@ impl Page {
                 past.drain(..past.len().saturating_sub(MAX_UNDO_STEPS));
             });
             self.future.set(vec![]);
-            self.store(text);
+            self.text.set(text);
         }
     }
 
-    fn store(self, text: String) {
+    fn save(self) {
         // A reload must open the edited text, and not the link that it started from.
         let location = window().location();
         if location.hash().is_ok_and(|fragment| !fragment.is_empty()) {
@@ -278,14 +301,9 @@ impl Page {
             let _ =
                 window().history().and_then(|it| it.replace_state_with_url(&JsValue::NULL, "", Some(&url)));
         }
-        // The new text may have an error, and then this is what runs after a reload.
-        draft::save(&last_valid_key(&self.opening), &self.valid_text.get_untracked());
-        if !draft::save(&self.opening.saved.draft_key(), &text) {
-            self.notify(
-                tr!("This browser can’t store drafts. Save your work before you close the page.").to_owned(),
-            );
-        }
-        self.text.set(text);
+        let (text, valid_text) = (self.text.get_untracked(), self.valid_text.get_untracked());
+        let last_valid = Some(valid_text).filter(|valid| *valid != text);
+        self.draft.update(|work| (work.draft, work.last_valid) = (Some(text.clone()), last_valid.clone()));
     }
 
     /// Parses the document, and passes it to the running system if it's valid.
@@ -307,10 +325,6 @@ impl Page {
             Err(error) => self.error.set(Some(error)),
         }
     }
-}
-
-fn last_valid_key(opening: &Opening) -> String {
-    format!("{}.valid", opening.saved.draft_key())
 }
 
 /// Moves the focus to the panel's heading if the element that has it is about to be removed.

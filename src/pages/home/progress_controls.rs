@@ -27,12 +27,12 @@ pub fn ProgressControls(store: ProgressStore) -> impl IntoView {
     let is_empty = Memo::new(move |_| store.is_empty());
     let report = move |message: String| last_change.set(Some(ProgressChange { message, previous: None }));
     let change = move |message: String, update: &dyn Fn(&mut Progress)| {
-        let previous = Some(untrack(|| store.get()));
+        let previous = Some(store.latest());
         store.update(update);
         last_change.set(Some(ProgressChange { message, previous }));
     };
     let export = move |_| {
-        let blob = to_json(&untrack(|| store.get()))
+        let blob = to_json(&store.latest())
             .ok_or_else(|| tr!("not enough memory").to_owned())
             .and_then(|text| text_blob(&text, "application/json"));
         match blob.and_then(|blob| download(FILE_NAME, &blob)) {

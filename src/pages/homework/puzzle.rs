@@ -102,10 +102,14 @@ impl Assigned {
 
 fn not_saved(reason: String) -> View {
     request_animation_frame(|| crate::widgets::reveal(".homework-notice"));
+    let start_over = |_| {
+        lesson::Place::forget();
+        _ = window().location().reload();
+    };
     view! {
         <div class="homework-notice bad" role="alert">
             <p><b>{tr!("This run wasn’t saved.")}</b>" "{reason}</p>
-            <button type="button" class="btn" on:click=|_| _ = window().location().reload()>{tr!("Start over")}</button>
+            <button type="button" class="btn" on:click=start_over>{tr!("Start over")}</button>
         </div>
     }
 }

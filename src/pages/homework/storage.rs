@@ -3,18 +3,13 @@
 //! edit a link to turn them on.
 
 use faultline_homework::{Answer, Assignment, Hints, Import, Item, StudentId, Submission};
-use web_sys::Storage;
 
-use crate::lab::{SavedWork, store_assigned_exercise};
-use crate::pages::saved_design::SavedDesign;
+use crate::draft::WorkKey;
+use crate::lab::store_assigned_exercise;
 use crate::ui::*;
 
 /// The key of the ID that was entered last.
 const STUDENT_KEY: &str = "faultline.homework.student";
-
-fn storage() -> Option<Storage> {
-    window().local_storage().ok().flatten()
-}
 
 /// Returns the name under which a student's work is stored. An ID has no capitals, so it can't imitate the suffix.
 pub fn owner(student: &StudentId, hints: Hints) -> String {
@@ -36,19 +31,20 @@ fn file_key(item: &Item) -> String {
     format!("faultline.homework.file:{item}")
 }
 
-/// Returns the slug under which the code lab keeps the work on an item, or `None` if it isn't an exercise.
-fn lab_slug(item: &Item) -> Option<String> {
+/// Returns the place where an editor keeps the work on an item, or `None` for a puzzle.
+fn work_key(owner: &str, item: &Item) -> Option<WorkKey> {
     match item {
-        Item::Exercise(slug) => Some(slug.clone()),
-        Item::OwnExercise(slug) => Some(format!("custom/{slug}")),
-        Item::Puzzle(_) | Item::OwnPuzzle(_) | Item::Design(_) => None,
+        Item::Exercise(slug) => Some(WorkKey::new(Some(owner), slug)),
+        Item::OwnExercise(slug) => Some(WorkKey::new(Some(owner), &format!("custom/{slug}"))),
+        Item::Design(slug) => Some(WorkKey::design(Some(owner), slug)),
+        Item::Puzzle(_) | Item::OwnPuzzle(_) => None,
     }
 }
 
 /// Stores an assignment's link and files for the pages whose URLs have no room for them: the code lab and the review of
 /// a run. Returns `false` if storage is blocked or full.
 pub fn remember(assignment: &Assignment) -> bool {
-    let Some(storage) = storage() else { return false };
+    let Some(storage) = local_storage() else { return false };
     let store = |(item, text): (&Item, &String)| match item.is_exercise() {
         true => store_assigned_exercise(item.slug(), text),
         false => storage.set_item(&file_key(item), text).is_ok(),
@@ -59,22 +55,22 @@ pub fn remember(assignment: &Assignment) -> bool {
 
 /// Returns the link to the remembered assignment that has this ID.
 pub fn saved_link(id: &str) -> Option<String> {
-    storage()?.get_item(&link_key(id)).ok()?
+    local_storage()?.get_item(&link_key(id)).ok()?
 }
 
 /// Returns the source of a teacher's own puzzle, from the last remembered assignment that has it.
 pub fn own_puzzle(item: &Item) -> Option<String> {
-    storage()?.get_item(&file_key(item)).ok()?
+    local_storage()?.get_item(&file_key(item)).ok()?
 }
 
 /// Returns the ID that was entered last in this browser.
 pub fn current_student() -> Option<StudentId> {
-    storage()?.get_item(STUDENT_KEY).ok()??.parse().ok()
+    local_storage()?.get_item(STUDENT_KEY).ok()??.parse().ok()
 }
 
 /// Remembers or forgets the current ID. Returns `false` if storage is blocked or full.
 pub fn set_current_student(student: Option<&StudentId>) -> bool {
-    storage()
+    local_storage()
         .is_some_and(|storage| storage.set_item(STUDENT_KEY, student.map_or("", StudentId::as_str)).is_ok())
 }
 
@@ -82,39 +78,34 @@ pub fn set_current_student(student: Option<&StudentId>) -> bool {
 pub fn answer(student: &StudentId, item: &Item, hints: Hints) -> Option<Answer> {
     let owner = owner(student, hints);
     let from_code = |code| Answer { hints, ..Answer::from_code(student, code) };
-    if let Item::Design(slug) = item {
-        let saved = SavedDesign::new(slug, Some(owner));
-        return saved.work().passed.or_else(|| saved.draft()).map(from_code);
-    }
-    match lab_slug(item) {
-        None => serde_json::from_str(&storage()?.get_item(&answer_key(&owner, item)).ok()??).ok(),
-        Some(slug) => {
-            let work = SavedWork::load(Some(&owner), &slug);
+    match work_key(&owner, item) {
+        None => serde_json::from_str(&local_storage()?.get_item(&answer_key(&owner, item)).ok()??).ok(),
+        Some(key) => {
+            let work = key.load();
             work.passed.or(work.draft).map(from_code)
         }
     }
 }
 
-/// Stores an answer as the one to hand in under links with these `hints`. Any code that it replaces becomes an earlier
-/// draft in the lab. Returns `false` if storage is blocked or full.
+/// Stores an answer as the one to hand in under links with these `hints`. Any text that it replaces becomes an earlier
+/// draft. Returns `false` if storage is blocked or full.
 pub fn save_answer(student: &StudentId, item: &Item, hints: Hints, answer: &Answer) -> bool {
     let owner = owner(student, hints);
-    if let Item::Design(slug) = item {
-        return SavedDesign::new(slug, Some(owner)).replace(&answer.code);
-    }
-    match lab_slug(item) {
+    match work_key(&owner, item) {
         None => {
-            let (Some(storage), Ok(json)) = (storage(), serde_json::to_string(answer)) else { return false };
+            let (Some(storage), Ok(json)) = (local_storage(), serde_json::to_string(answer)) else {
+                return false;
+            };
             storage.set_item(&answer_key(&owner, item), &json).is_ok()
         }
-        Some(slug) => {
-            let mut work = SavedWork::load(Some(&owner), &slug);
+        Some(key) => {
+            let mut work = key.load();
             // `set_aside` might forget an older draft to make room.
             for code in [work.passed.take(), work.draft.replace(answer.code.clone())].into_iter().flatten() {
                 work.earlier_drafts.retain(|earlier| *earlier != code);
                 work.earlier_drafts.push(code);
             }
-            work.save(Some(&owner), &slug)
+            key.store(&work)
         }
     }
 }

@@ -30,7 +30,7 @@ pub fn view(workspace: Workspace) -> View {
     view! {
         <section class="lab-pane" aria-label=tr!("Exercise")>
             {task::goal(workspace)}
-            {workspace.is_blank().then(|| workload_menu(workspace))}
+            {workspace.is_blank.then(|| workload_menu(workspace))}
             <div class="lab-editor"><div>{editor.view()}</div></div>
             {tools(workspace)}
             {notices(workspace)}
@@ -103,11 +103,7 @@ fn notices(workspace: Workspace) -> View {
                 </button>
             </div>
         })}
-        <Show when=move || !workspace.is_saved.get()>
-            <div class="notice warning" role="status">
-                <p>{tr!("This browser can’t store your draft. Download it before you close the page.")}</p>
-            </div>
-        </Show>
+        {workspace.work.notices(tr!("“Earlier draft” switches between them."))}
     }
 }
 

@@ -7,7 +7,8 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
 use super::{CUSTOM, find_exercise, forward, markdown, on_linked_run};
-use crate::lab::{SavedWork, store_custom_exercise};
+use crate::draft::{SavedWork, WorkKey};
+use crate::lab::store_custom_exercise;
 use crate::ui::*;
 use crate::widgets::{FileButton, SiteHeader};
 
@@ -67,7 +68,7 @@ fn language_notice() -> Option<View> {
 }
 
 fn hero() -> View {
-    let is_solved = |builtin: &&Builtin| SavedWork::load(None, builtin.slug).passed.is_some();
+    let is_solved = |builtin: &&Builtin| WorkKey::new(None, builtin.slug).load().passed.is_some();
     let solved = BUILTINS.iter().filter(is_solved).count();
     let (label, slug) = match BUILTINS.iter().find(|builtin| !is_solved(builtin)) {
         Some(next) if solved == 0 => (tr!("Start the first exercise").to_owned(), next.slug),
@@ -109,7 +110,7 @@ fn thumbnail(number: u8) -> View {
 }
 
 fn tile(builtin: &Builtin) -> View {
-    let (exercise, work) = (builtin.exercise(), SavedWork::load(None, builtin.slug));
+    let (exercise, work) = (builtin.exercise(), WorkKey::new(None, builtin.slug).load());
     let status = match work {
         SavedWork { passed: Some(_), .. } => view! { <span class="lab-result passed">{tr!("Solved")}</span> },
         SavedWork { draft: Some(_), .. } => view! { <span class="started">{tr!("In progress")}</span> },

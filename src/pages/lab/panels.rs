@@ -73,7 +73,7 @@ fn solution(workspace: Workspace) -> View {
             workspace.close_panel();
             workspace.session.pane.set(Pane::Lesson);
         } else {
-            workspace.save(|work| work.saw_solution = true);
+            workspace.work.update(|work| work.saw_solution = true);
         }
     };
     view! {

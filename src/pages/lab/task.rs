@@ -61,8 +61,9 @@ fn hint_count(workspace: Workspace) -> usize {
 /// Renders the button that reveals the next hint, or returns to the last one.
 pub fn hint_button(workspace: Workspace) -> View {
     let reveal = move |_| {
-        let revealed = (workspace.work.get_untracked().hints + 1).min(hint_count(workspace) as u32);
-        workspace.save(|work| work.hints = revealed);
+        let revealed =
+            (untrack(|| workspace.work.with(|work| work.hints)) + 1).min(hint_count(workspace) as u32);
+        workspace.work.update(|work| work.hints = revealed);
         workspace.show(Some(Panel::Task));
         request_animation_frame(|| _ = focus_on(".lab-hint:last-child"));
     };

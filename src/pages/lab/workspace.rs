@@ -11,19 +11,16 @@ use gloo_timers::callback::Timeout;
 use super::CUSTOM;
 use super::panels::Panel;
 use super::run_player::RunPlayer;
-use crate::lab::SavedWork;
+use crate::draft::{Draft, WorkKey};
 use crate::location::query_parameter;
 use crate::session::{Feature, Pane, Session};
 use crate::ui::*;
-use crate::visit;
 use crate::widgets::editor::{Diagnostic, Editor, Severity};
 use crate::widgets::focus_on;
 use crate::worker::{LabError, LabWorker, empty_run};
 
 /// The pause in typing after which the code is checked for errors.
 const CHECK_DELAY_MS: u32 = 700;
-/// The key under which work that storage has refused survives a restart.
-const UNSAVED_KEY: &str = "work";
 
 /// The state of the judge.
 #[derive(Clone, Default, PartialEq)]
@@ -50,9 +47,7 @@ pub struct WorkspaceSignals {
     pub exercise: RwSignal<Exercise>,
     /// The exercise's number and reference solution, unless it is the blank page or a teacher's.
     pub builtin: Option<&'static Builtin>,
-    pub work: RwSignal<SavedWork>,
-    /// Whether the last attempt to store `work` succeeded.
-    pub is_saved: RwSignal<bool>,
+    pub work: Draft,
     /// The message that offers to undo a replacement of the draft.
     pub replacement: RwSignal<Option<&'static str>>,
     pub judging: RwSignal<Judging>,
@@ -62,8 +57,8 @@ pub struct WorkspaceSignals {
     pub panel: RwSignal<Option<Panel>>,
     /// Whether a teacher is reading a student's code. Nothing is then loaded from storage or saved to it.
     pub is_review: bool,
-    /// The owner and slug under which `work` is stored.
-    storage_key: StoredValue<(Option<String>, String)>,
+    /// Whether this is the blank page.
+    pub is_blank: bool,
     /// Whether the code may run without a click. A teacher's starter code may not, until the first one.
     is_trusted: StoredValue<bool>,
     pending_check: StoredValue<Option<Timeout>>,
@@ -76,11 +71,8 @@ impl Workspace {
         let slug = if page == CUSTOM { format!("{CUSTOM}/{}", exercise.slug) } else { page.to_owned() };
         let owner = query_parameter("owner");
         let is_review = has_linked_run && owner.is_none() && query_parameter("student").is_some();
-        let unsaved = visit::take(UNSAVED_KEY);
-        let is_saved = unsaved.is_none();
-        let work = unsaved
-            .or_else(|| (!is_review).then(|| SavedWork::load(owner.as_deref(), &slug)))
-            .unwrap_or_default();
+        let draft = Draft::open((!is_review).then(|| WorkKey::new(owner.as_deref(), &slug)));
+        let work = untrack(|| draft.with(Clone::clone));
         let chosen = work.workload.as_deref().filter(|_| page == BLANK);
         let exercise = chosen.and_then(|workload| exercise::blank(Some(workload))).unwrap_or(exercise);
         let workspace = Workspace::from_signals(WorkspaceSignals {
@@ -91,13 +83,12 @@ impl Workspace {
             builtin: exercise::builtin(page),
             is_trusted: StoredValue::new(page != CUSTOM && !is_review),
             is_review,
-            work: RwSignal::new(work),
-            is_saved: RwSignal::new(is_saved),
+            work: draft,
             replacement: RwSignal::new(None),
             judging: RwSignal::new(Judging::Idle),
             problem: RwSignal::new(None),
             panel: RwSignal::new(Some(Panel::Task)),
-            storage_key: StoredValue::new((owner, slug)),
+            is_blank: page == BLANK,
             pending_check: StoredValue::new(None),
             judge: LabWorker::new(),
         });
@@ -118,11 +109,6 @@ impl Workspace {
                 workspace.uncover_stage();
             }
         });
-        on_window(leptos::ev::beforeunload, move |event| {
-            if !workspace.is_saved.get_untracked() {
-                event.prevent_default();
-            }
-        });
         workspace.check();
         workspace
     }
@@ -137,11 +123,6 @@ impl Workspace {
         self.player.source.with(|source| self.editor.text().with(|text| source.as_deref() == Some(text)))
     }
 
-    /// Returns `true` on the blank page.
-    pub fn is_blank(self) -> bool {
-        self.storage_key.with_value(|(_, slug)| slug == BLANK)
-    }
-
     fn diagnostics(self) -> Vec<Diagnostic> {
         let error = match self.problem.get() {
             Some(LabError::Code(error)) => Some(error),
@@ -151,26 +132,9 @@ impl Workspace {
         vec![Diagnostic { line: line as usize, severity: Severity::Error, message }]
     }
 
-    /// Changes the saved work. Storage is read first, so that another tab's changes to other fields are kept.
-    pub fn save(self, change: impl Fn(&mut SavedWork)) {
-        self.work.update(&change);
-        if self.is_review {
-            return;
-        }
-        let (owner, slug) = self.storage_key.get_value();
-        let mut stored = self.work.get_untracked();
-        if self.is_saved.get_untracked() {
-            stored = SavedWork::load(owner.as_deref(), &slug);
-            change(&mut stored);
-        }
-        let is_saved = stored.save(owner.as_deref(), &slug);
-        self.is_saved.set(is_saved);
-        visit::save(UNSAVED_KEY, &(!is_saved).then_some(stored));
-    }
-
     /// Saves an edit, and checks the code once typing pauses.
     pub fn on_edit(self, text: String) {
-        self.save(|work| work.draft = Some(text.clone()));
+        self.work.update(|work| work.draft = Some(text.clone()));
         self.pending_check.set_value(Some(Timeout::new(CHECK_DELAY_MS, move || self.check())));
     }
 
@@ -178,27 +142,18 @@ impl Workspace {
     pub fn replace_draft(self, text: &str, message: &'static str) {
         let draft = self.editor.text().get_untracked();
         if draft != text {
-            self.save(|work| work.set_aside(&draft));
+            self.work.update(|work| work.set_aside(&draft));
             self.editor.replace(text);
             self.replacement.set(Some(message));
             self.session.announce(message);
         }
     }
 
-    /// Brings back the draft that was replaced last. The current one goes to the back of the line, so nothing is
-    /// lost, and repeating this visits every earlier draft.
+    /// Brings back the draft that was replaced last.
     pub fn restore_draft(self) {
-        let Some(earlier) = self.work.with_untracked(|work| work.earlier_drafts.last().cloned()) else {
-            return;
-        };
         let draft = self.editor.text().get_untracked();
         let is_worth_keeping = self.exercise.with_untracked(|exercise| exercise.starter != draft);
-        self.save(|work| {
-            work.earlier_drafts.retain(|other| *other != earlier && *other != draft);
-            if is_worth_keeping {
-                work.earlier_drafts.insert(0, draft.clone());
-            }
-        });
+        let Some(earlier) = self.work.take_earlier(is_worth_keeping.then_some(&draft)) else { return };
         self.editor.replace(&earlier);
         self.replacement.set(None);
         self.session.announce(tr!("Your earlier draft is back."));
@@ -210,7 +165,7 @@ impl Workspace {
         if self.exercise.with_untracked(|old| old.starter == self.editor.text().get_untracked()) {
             self.editor.replace(&exercise.starter);
         }
-        self.save(|work| work.workload = Some(workload.to_owned()));
+        self.work.update(|work| work.workload = Some(workload.to_owned()));
         self.exercise.set(exercise);
         self.stop_judging();
     }
@@ -293,7 +248,7 @@ impl Workspace {
         self.close_panel();
         if let Some(config) = Config::from_scenario(&run.scenario) {
             self.replace_draft(&config.source, tr!("The shared code replaced your draft."));
-            if self.is_blank() {
+            if self.is_blank {
                 self.choose_workload(config.workload.name());
             }
         }
@@ -311,7 +266,7 @@ impl Workspace {
         self.problem.set(None);
         self.judging.set(Judging::Running(0.0, None));
         self.session.announce(tr!("Trying to break your code…"));
-        self.save(|work| work.tries += 1);
+        self.work.update(|work| work.tries += 1);
         let on_progress =
             move |fraction, report| self.judging.set(Judging::Running(fraction, Some(Rc::new(report))));
         self.judge.judge(
@@ -340,7 +295,7 @@ impl Workspace {
 
     fn conclude(self, report: Report, source: String) {
         if report.verdict == Verdict::Passed {
-            self.save(|work| work.passed = Some(source.clone()));
+            self.work.update(|work| work.passed = Some(source.clone()));
         }
         match report.failure.clone() {
             Some(failure) => self.player.show_failure(Rc::new(failure)),

@@ -9,8 +9,8 @@ use faultline_system::{Problem, System};
 
 use super::job::Job;
 use super::{Page, Visit, alert, invalid_document};
+use crate::draft::WorkKey;
 use crate::location::query_parameter;
-use crate::pages::saved_design::SavedDesign;
 use crate::ui::*;
 use crate::widgets::{focus_on, reveal};
 use crate::worker::{Judgment, SimulateRequest, SimulateResponse};
@@ -29,7 +29,7 @@ pub struct Attempt {
 }
 
 impl Attempt {
-    pub fn new(saved: &SavedDesign) -> Attempt {
+    pub fn new(saved: &WorkKey) -> Attempt {
         Attempt { job: Job::new(), checked: RwSignal::new(None), best: RwSignal::new(best_machines(saved)) }
     }
 
@@ -51,9 +51,7 @@ impl Attempt {
                 && self.best.get_untracked().is_none_or(|best| machines <= best)
             {
                 self.best.set(Some(machines));
-                if !page.opening.saved.update(|work| work.passed = Some(design.clone())) {
-                    page.notify(tr!("This browser’s storage is blocked or full.").to_owned());
-                }
+                page.draft.update(|work| work.passed = Some(design.clone()));
             }
             self.checked.set(Some((design.clone(), result)));
             request_animation_frame(|| reveal(".problem-result"));
@@ -69,8 +67,8 @@ impl Attempt {
     }
 }
 
-fn best_machines(saved: &SavedDesign) -> Option<usize> {
-    Some(System::parse(&saved.work().passed?).ok()?.machine_count())
+fn best_machines(saved: &WorkKey) -> Option<usize> {
+    Some(System::parse(&saved.load().passed?).ok()?.machine_count())
 }
 
 /// Returns the `lang` attribute of the problems' own text, if it needs one.
@@ -194,7 +192,8 @@ pub fn panel(page: Page, visit: &Rc<Visit>) -> View {
 
 /// Renders a button that opens the learner's best design, unless it's open.
 fn reopen_button(page: Page) -> Option<View> {
-    let passed = page.opening.saved.work().passed.filter(|passed| page.text.with(|text| text != passed))?;
+    let passed =
+        page.draft.with(|work| work.passed.clone()).filter(|passed| page.text.with(|text| text != passed))?;
     let open = move |_| {
         page.open(&passed, tr!("Opened the design that passed. Undo brings your draft back.").to_owned());
         focus_on(".problem .design-job .btn");
@@ -217,7 +216,7 @@ fn byline() -> Option<View> {
 
 fn list(current: &'static str) -> View {
     let item = |Problem { slug, title, brief, .. }| {
-        let solved = best_machines(&SavedDesign::new(slug, None));
+        let solved = best_machines(&WorkKey::design(None, slug));
         view! {
             <li>
                 <a href=format!("design/{slug}/") aria-current=(slug == current).then_some("page")>
