@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 pub use self::components::*;
-pub(crate) use self::error::from_yaml;
 pub use self::error::{FileError, yaml_options};
+pub(crate) use self::error::{Outline, from_yaml};
 pub use self::values::{Int, Number, Period, Text};
 use crate::flow;
 
@@ -175,13 +175,11 @@ impl SystemFile {
             .chain(self.services.values().map(|it| it.calls.len()))
             .chain(self.caches.values().map(|it| it.calls.len()))
             .chain(self.queues.values().map(|it| it.calls.len()));
-        let sets = self.faults.iter().filter(|fault| fault.set.is_some());
         for (path, count, max, noun) in [
             ("", calls.sum(), 500, "calls"),
             ("clients", self.clients.values().map(|it| it.mix.len()).sum(), 100, "request types"),
             ("clients", self.clients.values().map(|it| it.profile.len()).sum(), 500, "points in profiles"),
             ("zones", self.zones.len(), 16, "zones"),
-            ("faults", sets.count(), 50, "`set` faults"),
             ("faults", self.faults.len(), 200, "faults"),
         ] {
             if count > max {

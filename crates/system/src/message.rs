@@ -23,6 +23,8 @@ pub struct Context {
     pub draw: u64,
     /// The `path` of the write that a queue is delivering, if that's what led here.
     pub queued_write: Option<u64>,
+    /// Whether this request is the whole of a queue's delivery, which at most balancers have passed on.
+    pub is_delivery: bool,
     /// The number of calls that led here.
     pub depth: u8,
     pub is_traced: bool,

@@ -122,10 +122,10 @@ impl<'a, 'cx> Env<'a, 'cx> {
         }
     }
 
-    /// Returns `true` if `node` is a queue whose only call is the one to this component.
-    fn is_sole_consumer_of(&self, node: NodeId) -> bool {
-        let caller = self.system.component(self.system.machines[node.index()].component);
-        matches!(caller.kind, Kind::Queue(_)) && caller.calls.len() == 1
+    /// Returns `true` if this component does nothing with a request but pass it to one other.
+    fn only_forwards(&self) -> bool {
+        let component = self.system.component(self.index);
+        matches!(component.kind, Kind::Queue(_) | Kind::Balancer(_)) && component.calls.len() == 1
     }
 
     fn count(&mut self, counter: Counter) {
@@ -182,7 +182,7 @@ trait Behavior {
     fn on_finished(&mut self, finished: Finished, _: &mut Caller, env: &mut Env<'_, '_>) {
         if let Origin::Remote { to, .. } = finished.origin {
             // The queue may have stopped waiting, and then it never learns of this success.
-            if finished.outcome.is_ok() && env.is_sole_consumer_of(to.node) {
+            if finished.outcome.is_ok() && finished.context.is_delivery {
                 env.observe_applied(&finished.context);
             }
             env.reply(to, finished.outcome);

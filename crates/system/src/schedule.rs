@@ -14,6 +14,9 @@ type Schedule<N, P, M, T> = Vec<(Time, Act<N, P, M, T>)>;
 /// An action, and the one that undoes it.
 type Pair<N, P, M, T> = (Act<N, P, M, T>, Option<Act<N, P, M, T>>);
 
+/// The limit on the number of `set` and `isolate` faults times the size of the system, all of which each one examines.
+const MAX_FAULT_WORK: usize = 4_000;
+
 impl System {
     /// Returns the faults as a plan for a [`faultline_sim::Timeline`].
     ///
@@ -38,6 +41,7 @@ impl System {
     where
         Act<N, P, M, T>: Clone + PartialEq,
     {
+        self.check_fault_work()?;
         let (mut pairs, mut boundaries, mut count) = (vec![], vec![], 0);
         for (number, fault) in self.file.faults.iter().enumerate() {
             let invalid = |message: String| FileError::at(format!("faults.{number}"), message);
@@ -74,6 +78,18 @@ impl System {
             }
         }
         Ok(schedule)
+    }
+
+    fn check_fault_work(&self) -> Result<(), FileError> {
+        let faults = &self.file.faults;
+        let parts: usize = self.components.iter().map(|component| 1 + component.calls.len()).sum();
+        let points: usize = self.file.clients.values().map(|it| it.profile.len() + it.mix.len()).sum();
+        let max = MAX_FAULT_WORK / (1 + parts + faults.len() + (points + self.machines.len()) / 10);
+        if faults.iter().filter(|fault| fault.set.is_some() || fault.isolate.is_some()).count() > max {
+            let message = format!("a system of this size can have at most {max} `set` and `isolate` faults");
+            return Err(FileError::at("faults", message));
+        }
+        Ok(())
     }
 
     /// Returns the action that cuts each of these sets of machines off from all others, and heals every other link.

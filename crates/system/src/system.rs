@@ -171,7 +171,7 @@ impl System {
     /// Fails on the first syntax error, value out of range, unknown name, cycle of calls, or setting that has no effect.
     pub fn parse(text: &str) -> Result<System, FileError> {
         let system = System::new(SystemFile::parse(text)?).map_err(|error| error.locate(text))?;
-        system.ignored_settings().into_iter().next().map_or(Ok(system), |error| Err(error.locate(text)))
+        system.ignored_settings(text).into_iter().next().map_or(Ok(system), |error| Err(error.locate(text)))
     }
 
     /// Checks a file that was built in memory, in which a setting may have no effect. Errors have no line.
@@ -212,7 +212,7 @@ impl System {
         }
         let changed = System::new(file)?;
         let is_new = |error: &FileError| self.file.get(&error.path) != changed.file.get(&error.path);
-        changed.ignored_settings().into_iter().find(is_new).map_or(Ok(changed), Err)
+        changed.ignored_settings("").into_iter().find(is_new).map_or(Ok(changed), Err)
     }
 
     /// Like [`System::with`], but fails unless a running system can take the change.

@@ -25,6 +25,7 @@ fn every_setting_has_help_and_accepts_what_the_form_shows() {
             let shown = Some(field.read(&data, &owner)).filter(|it| !it.is_empty());
             text = field.write(&text, &owner, &shown.unwrap_or(field.default.clone())).unwrap();
         }
+        let (text, _) = faultline_design::edit::tidy(BLANK, text).unwrap();
         assert_eq!(parse(&text).file(), original.file(), "{definition}");
     }
 }

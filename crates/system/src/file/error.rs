@@ -34,12 +34,7 @@ impl FileError {
 
     /// Sets the line to that of the longest prefix of the path that `text` has.
     pub(crate) fn locate(mut self, text: &str) -> FileError {
-        let outline: Outline = from_yaml(text).unwrap_or_default();
-        let mut current = &outline;
-        for key in self.path.split('.') {
-            let Some((_, line, child)) = current.0.iter().find(|(other, ..)| other == key) else { break };
-            (self.line, current) = (Some(*line), child);
-        }
+        self.line = Outline::of(text).lines(&self.path).last().or(self.line);
         self
     }
 }
@@ -90,7 +85,27 @@ pub(crate) fn from_yaml<T: DeserializeOwned>(text: &str) -> Result<T, FileError>
 
 /// The key or index, line and contents of each entry of a YAML collection. Empty for a scalar.
 #[derive(Default)]
-struct Outline(Vec<(String, u64, Outline)>);
+pub(crate) struct Outline(Vec<(String, u64, Outline)>);
+
+impl Outline {
+    /// Parses `text`. The outline is empty if that fails.
+    pub fn of(text: &str) -> Outline {
+        from_yaml(text).unwrap_or_default()
+    }
+
+    /// Returns the line of each key of `path`, up to the first that is missing.
+    fn lines(&self, path: &str) -> impl Iterator<Item = u64> {
+        path.split('.').scan(self, |current, key| {
+            let (_, line, child) = current.0.iter().find(|(other, ..)| other == key)?;
+            *current = child;
+            Some(*line)
+        })
+    }
+
+    pub fn has(&self, path: &str) -> bool {
+        self.lines(path).count() == path.split('.').count()
+    }
+}
 
 impl<'de> Deserialize<'de> for Outline {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Outline, D::Error> {

@@ -198,6 +198,7 @@ impl Caller {
             is_write: call.policy.access.map_or(job.context.is_write, |access| access == Access::Write),
             path: combine(job.context.path, salt),
             draw: combine(job.context.draw, salt),
+            is_delivery: job.context.is_delivery && env.only_forwards(),
             depth: job.context.depth + 1,
             ..job.context
         };

@@ -146,6 +146,7 @@ impl Clients {
             path: request,
             draw: request,
             queued_write: None,
+            is_delivery: false,
             depth: 0,
             is_traced: self.requests <= TRACE_EVERY || request.is_multiple_of(TRACE_EVERY),
         };

@@ -59,7 +59,12 @@ impl Queue {
             let draw = combine(context.draw, self.failures.get(&id).map_or(0, |&count| count.into()));
             self.delivering += 1;
             let queued_write = context.is_write.then_some(context.path);
-            caller.start(Origin::Message(id, due), Context { draw, queued_write, ..context }, Some(due), env);
+            caller.start(
+                Origin::Message(id, due),
+                Context { draw, queued_write, is_delivery: true, ..context },
+                Some(due),
+                env,
+            );
         }
     }
 
@@ -80,7 +85,9 @@ impl Behavior for Queue {
         self.messages.by_id.insert_mut(self.messages.last_id, (task.request.context, env.now));
         self.ready.push_back(self.messages.last_id);
         env.cx.persist(Durable::Queue(self.messages.clone()));
-        env.observe_applied(&task.request.context);
+        if task.request.context.is_write {
+            env.observe_applied(&task.request.context);
+        }
         env.reply(task.reply_to(), Ok(None));
         self.deliver(caller, env);
         false

@@ -1,19 +1,31 @@
 //! Finds the settings that a file gives but that can't affect a run, because they refine something that is off.
 //!
-//! A setting that the traffic or the number of machines happens not to exercise isn't one of them. Nor is `lag`, which
-//! describes any replicas that a design may add.
+//! A setting that the traffic or the number of machines happens not to exercise isn't one of them. Nor are `lag`,
+//! `contention` and `coherence`, which describe the hardware of any replicas or workers that a design may add.
+
+use std::cell::LazyCell;
 
 use faultline_model::{Duration, SortedSet};
 
 use super::{Call, Component, Kind, System, split_assignment};
-use crate::file::{self, Backlog, Balancing, Fault, FileError, Network, Outages, ReadFrom, Server};
+use crate::file::{
+    self, Access, Backlog, Balancing, Fault, FileError, Network, Outages, Outline, ReadFrom, Server,
+};
 
-/// A setting that differs from its default, and whether the thing that it needs is there.
+/// A setting, and whether the thing that it needs is there.
 struct Dependency {
     path: String,
     /// The end of a sentence that starts with "`key` has no effect".
     condition: &'static str,
     is_met: bool,
+    /// Whether it has its default value, and so counts only if the text spells that out.
+    is_default: bool,
+}
+
+impl Dependency {
+    fn key(&self) -> &str {
+        self.path.rsplit('.').next().unwrap_or_default()
+    }
 }
 
 /// The dependencies found so far.
@@ -25,27 +37,37 @@ struct Dependencies {
 }
 
 impl System {
-    /// Returns an error for each setting that has no effect, neither at the start nor after any `set` fault.
-    pub(super) fn ignored_settings(&self) -> Vec<FileError> {
-        let mut sets: Vec<_> = self.file.faults.iter().zip(0..).filter(|(it, _)| it.set.is_some()).collect();
-        sets.sort_by_key(|(fault, _)| fault.at.0);
+    /// Returns an error for each setting that has no effect, neither at the start nor after any `set` fault. `text` is
+    /// the source of the file, if it has one.
+    pub(super) fn ignored_settings(&self, text: &str) -> Vec<FileError> {
+        let mut changes = vec![];
+        for (number, fault) in self.file.faults.iter().enumerate() {
+            let Some(Ok((path, value))) = fault.set.as_deref().map(split_assignment) else { continue };
+            changes.push((fault.at.0, number, path, value.to_owned()));
+            let end = fault
+                .r#for
+                .and_then(|length| Some((fault.at.0 + length.0, number, path, self.file.get(path)?)));
+            changes.extend(end);
+        }
+        changes.sort_by_key(|(at, ..)| *at);
         // Each dependency comes with the fault after which it was found.
         let mut found: Vec<_> = self.dependencies().into_iter().map(|it| (it, None)).collect();
         let mut file = self.file.clone();
-        for (fault, number) in sets {
-            let assignment = split_assignment(fault.set.as_deref().unwrap_or_default());
-            let changed = assignment.and_then(|(path, value)| System::resolve(file.with(path, value)?));
-            if let Ok(changed) = changed {
-                found.extend(changed.dependencies().into_iter().map(|it| (it, Some::<usize>(number))));
+        for (_, number, path, value) in changes {
+            if let Ok(changed) = file.with(path, &value).and_then(System::resolve) {
+                found.extend(changed.dependencies().into_iter().map(|it| (it, Some(number))));
                 file = changed.file;
             }
         }
+        let outline = LazyCell::new(|| Outline::of(text));
+        found.retain(|(it, _)| {
+            it.is_met || !it.is_default || text.contains(it.key()) && outline.has(&it.path)
+        });
         let mut settled: SortedSet<&str> =
             found.iter().filter(|(it, _)| it.is_met).map(|(it, _)| &*it.path).collect();
-        let report = |(Dependency { path, condition, .. }, fault): &(Dependency, Option<usize>)| {
-            let message =
-                format!("`{}` has no effect {condition}", path.rsplit('.').next().unwrap_or_default());
-            let path = fault.map_or(path.clone(), |number| format!("faults.{number}"));
+        let report = |(it, fault): &(Dependency, Option<usize>)| {
+            let message = format!("`{}` has no effect {}", it.key(), it.condition);
+            let path = fault.map_or(it.path.clone(), |number| format!("faults.{number}"));
             FileError { is_ignored_setting: true, ..FileError::at(path, message) }
         };
         found.iter().filter(|(it, _)| settled.insert(&it.path)).map(report).collect()
@@ -54,7 +76,12 @@ impl System {
     fn dependencies(&self) -> Vec<Dependency> {
         let mut all = Dependencies { owner: "network".to_owned(), found: vec![] };
         let has_own_latency = self.file.network.between_zones != Network::default().between_zones;
-        all.need("between-zones", has_own_latency, "without at least two `zones`", self.file.zones.len() > 1);
+        all.refine(
+            "between-zones",
+            has_own_latency,
+            "without at least two `zones`",
+            self.file.zones.len() > 1,
+        );
         for (component, has_deadlines) in self.components.iter().zip(self.deadlines()) {
             all.owner = component.path();
             all.of_component(component, has_deadlines);
@@ -68,7 +95,12 @@ impl System {
         }
         for (number, fault) in self.file.faults.iter().enumerate() {
             all.owner = format!("faults.{number}");
-            all.need("times", fault.times != Fault::default().times, "without `slow`", fault.slow.is_some());
+            all.refine(
+                "times",
+                fault.times != Fault::default().times,
+                "without `slow`",
+                fault.slow.is_some(),
+            );
             all.need("for", fault.r#for.is_some(), "on a `flush`", fault.flush.is_none());
         }
         all.found
@@ -98,20 +130,25 @@ impl System {
 const WITHOUT_DEADLINES: &str = "unless a call to this component has a `timeout`";
 
 impl Dependencies {
+    /// Records a setting that is off by default.
     fn need(&mut self, key: &str, is_given: bool, condition: &'static str, is_met: bool) {
-        self.found.extend(is_given.then(|| Dependency {
-            path: format!("{}.{key}", self.owner),
-            condition,
-            is_met,
-        }));
+        if is_given {
+            self.refine(key, true, condition, is_met);
+        }
+    }
+
+    /// Records a setting whose default is a value like any other.
+    fn refine(&mut self, key: &str, is_changed: bool, condition: &'static str, is_met: bool) {
+        let path = format!("{}.{key}", self.owner);
+        self.found.push(Dependency { path, condition, is_met, is_default: !is_changed });
     }
 
     fn of_component(&mut self, component: &Component, has_deadlines: bool) {
         match &component.kind {
             Kind::Clients(it) => {
                 let default = file::Clients::default();
-                self.need("arrivals", it.arrivals != default.arrivals, "without `rate`", it.rate.is_some());
-                self.need("think", it.think != default.think, "without `users`", it.users.is_some());
+                self.refine("arrivals", it.arrivals != default.arrivals, "without `rate`", it.rate.is_some());
+                self.refine("think", it.think != default.think, "without `users`", it.users.is_some());
                 let is_sent =
                     |name: &String| it.mix.contains_key(name) || it.mix.is_empty() && name == "read";
                 let is_met = it.writes.iter().any(is_sent);
@@ -119,7 +156,7 @@ impl Dependencies {
             }
             Kind::Balancer(it) => {
                 let (is_limited, condition) = (it.rate_limit.is_some(), "without `rate-limit`");
-                self.need("burst", it.burst != file::Balancer::default().burst, condition, is_limited);
+                self.refine("burst", it.burst != file::Balancer::default().burst, condition, is_limited);
                 self.need("limit-only", !it.limit_only.is_empty(), condition, is_limited);
             }
             Kind::Service(it) => {
@@ -136,29 +173,31 @@ impl Dependencies {
 
     fn of_server(&mut self, Server { queue, outages, .. }: &Server, has_deadlines: bool) {
         let has_overflow = queue.overflow != Backlog::default().overflow;
-        self.need("queue.overflow", has_overflow, "without `limit`", queue.limit.is_some());
+        self.refine("queue.overflow", has_overflow, "without `limit`", queue.limit.is_some());
         self.need("queue.order", queue.order == file::Order::Deadline, WITHOUT_DEADLINES, has_deadlines);
         self.need("queue.drop-late", queue.drop_late, WITHOUT_DEADLINES, has_deadlines);
+        let (has_room, condition) = (queue.limit.is_none_or(|limit| limit.0 > 0), "with a `limit` of 0");
+        self.need("queue.max-wait", queue.max_wait.is_some(), condition, has_room);
+        self.need("queue.order", queue.order == file::Order::Newest, condition, has_room);
         let is_reached = |length: u32| queue.limit.is_none_or(|limit| length <= limit.0);
         let has_memory = queue.memory.is_some_and(|length| is_reached(length.0));
         self.need("queue.memory", queue.memory.is_some(), "above the queue's `limit`", has_memory);
-        let is_met = queue.shed.values().any(|length| is_reached(length.0));
+        let is_met = queue.shed.values().all(|length| is_reached(length.0));
         self.need("queue.shed", !queue.shed.is_empty(), "above the queue's `limit`", is_met);
         let (is_given, is_met) =
             (outages.recovery != Outages::default().recovery, outages.every.is_some() || has_memory);
-        self.need("outages.recovery", is_given, "without `every` or the queue's `memory`", is_met);
+        self.refine("outages.recovery", is_given, "without `every` or the queue's `memory`", is_met);
     }
 
     fn of_routing(&mut self, call: &Call, caller: &Component, system: &System) {
         let (policy, shard_size) = (&call.policy, system.component(call.target).shard_size());
         let reads_replicas = policy.read_from != ReadFrom::Primary;
         let has_replicas = shard_size.is_some_and(|size| size > 1);
-        self.need(
-            "read-from",
-            reads_replicas,
-            "unless the target is a database with `replicas`",
-            has_replicas,
-        );
+        let (condition, is_met) = match policy.access {
+            Some(Access::Write) => ("with `access: write`", false),
+            _ => ("unless the target is a database with `replicas`", has_replicas),
+        };
+        self.need("read-from", reads_replicas, condition, is_met);
         let mut need = |key, is_given, condition, is_met| match shard_size.is_some() && !reads_replicas {
             true => self.need(key, is_given, "on a database without `read-from`", false),
             false => self.need(key, is_given, condition, is_met),
@@ -182,11 +221,11 @@ impl Dependencies {
             policy.max_backoff != default.max_backoff,
             backs_off && policy.backoff.0 <= policy.max_backoff.0,
         );
-        self.need("max-backoff", has_cap, "without a shorter `backoff`", is_met);
+        self.refine("max-backoff", has_cap, "without a shorter `backoff`", is_met);
         let hedges = policy.hedge_after.is_some();
         self.need("budget", policy.budget.is_some(), "without `retries` or `hedge-after`", retries || hedges);
         let has_interval = policy.probe_every != default.probe_every;
-        self.need("probe-every", has_interval, "without `breaker`", policy.breaker.is_some());
+        self.refine("probe-every", has_interval, "without `breaker`", policy.breaker.is_some());
         let is_in_time =
             policy.hedge_after.zip(policy.timeout).is_none_or(|(delay, limit)| delay.0 < limit.0);
         self.need("hedge-after", hedges, "unless it's shorter than `timeout`", is_in_time);

@@ -57,7 +57,7 @@ fn slicing_a_run_changes_nothing() {
 /// Pins the events of a run. A change to the model changes this digest, and breaks existing links.
 #[test]
 fn the_digest_is_stable() {
-    assert_eq!(run(EXAMPLE, &["duration=3s"]).digest, "696e5278d22dc4dd");
+    assert_eq!(run(EXAMPLE, &["duration=3s"]).digest, "533a9afd72f0be94");
 }
 
 #[test]

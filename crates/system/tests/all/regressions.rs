@@ -66,6 +66,13 @@ fn a_dead_letter_is_a_lost_write_only_if_it_is_a_write_that_never_took_effect() 
     assert_eq!(counts(&["db.io-wait=50ms", "db.workers=50"]), (200, 0));
     assert_eq!(counts(&["web.calls=[]", "web.io-wait=50ms", "web.workers=50"]), (200, 0));
     assert_eq!(counts(&["web.calls=[{ to: db }, { to: leaf }]", "leaf.errors=100%"]), (200, 0));
+    assert_eq!(
+        counts(&["jobs.calls=[{ to: lb }]", "web.calls=[]", "web.io-wait=50ms", "web.workers=50"]),
+        (200, 0)
+    );
+    let audited =
+        ["queues.log={ calls: [{ to: leaf }] }", "web.calls=[{ to: log, access: read }, { to: db }]"];
+    assert_eq!(counts(&[audited[0], audited[1], "db.errors=100%"]), (200, 200));
 }
 
 #[test]
@@ -98,6 +105,7 @@ fn a_setting_without_an_effect_is_an_error() {
         ("db.queue.overflow=drop", "overflow"),
         ("db.queue={ limit: 5, memory: 6 }", "memory"),
         ("db.queue={ limit: 5, shed: { read: 6 } }", "shed"),
+        ("db.queue={ limit: 0, max-wait: 1s }", "max-wait"),
         ("db.outages.recovery=1s", "recovery"),
         ("web.calls.db.health-check=1s", "health-check"),
         ("web.calls.db.balancing=random", "balancing"),
@@ -110,6 +118,8 @@ fn a_setting_without_an_effect_is_an_error() {
         let error = system(CHAIN).with(change).expect_err(change);
         assert!(error.message.starts_with(&format!("`{key}` has no effect")), "{change}: {error}");
     }
+    let error = System::parse(&CHAIN.replace("to: db", "to: db, max-backoff: 2s")).unwrap_err();
+    assert!(error.message.starts_with("`max-backoff` has no effect"), "even at its default: {error}");
     let error = System::parse(&CHAIN.replace("rate: 100", "users: 5")).unwrap_err();
     assert!(error.message.starts_with("`arrivals` has no effect"), "{error}");
     let error = System::parse(&CHAIN.replace("to: db", "to: db, budget: 5%")).unwrap_err();
@@ -128,6 +138,20 @@ fn a_setting_may_get_its_effect_from_a_later_change() {
         &(CHAIN.replace("to: db", "to: db, budget: 5%")
             + "\nfaults: [{ at: 1s, set: web.calls.db.retries=1 }]"),
     );
+}
+
+#[test]
+fn a_temporary_change_gives_or_takes_an_effect_only_while_it_lasts() {
+    let parse = |usual, temporary| {
+        let faults = format!(
+            "{{ for: 1s, set: web.calls.db.retries={temporary} }}, {{ at: 2s, set: web.calls.db.backoff=1s }}"
+        );
+        System::parse(&format!(
+            "{}\nfaults: [{faults}]",
+            CHAIN.replace("to: db", &format!("to: db, retries: {usual}"))
+        ))
+    };
+    assert!(parse(2, 0).is_ok() && parse(0, 2).is_err());
 }
 
 #[test]
@@ -160,7 +184,23 @@ fn files_that_would_take_long_to_check_are_refused() {
     let many = |item: &str, count| vec![item; count].join(",");
     for (text, reason) in [
         (include_str!("../regressions/merge-bomb.yaml").to_owned(), "its aliases (`*name`) repeat too much"),
-        (format!("{CHAIN}\nfaults: [{}]", many("{set: web.time=2ms}", 400)), "at most 50 `set` faults"),
+        (format!("{CHAIN}\nfaults: [{}]", many("{set: web.time=2ms}", 400)), "at most 200 faults"),
+        (
+            format!(
+                "{}\nfaults: [{}]",
+                CHAIN.replace("{ to: db }", &many("{to: db}", 490)),
+                many("{set: web.time=2ms}", 50)
+            ),
+            "at most 7 `set`",
+        ),
+        (
+            format!(
+                "{}\nfaults: [{}]",
+                CHAIN.replace("instances: 2", "instances: 900"),
+                many("{isolate: web}", 100)
+            ),
+            "at most 20 `set` and `isolate`",
+        ),
         (format!("{CHAIN}\nfaults: [{}]", many("{isolate: web}", 2_000)), "at most 200 faults"),
         (CHAIN.replace("{ to: db }", &many("{to: db}", 3_000)), "at most 500 calls"),
         (CHAIN.replace("to: db", &format!("to: db, only: [{}]", many("read", 5_000))), "listed twice"),
