@@ -162,11 +162,12 @@ pub fn effective_failure(history: &History, model: Model, violation: &OrderViola
     let is_suspect = |&at: &usize| {
         let (failed, later) = (&operations[at], &operations[at.saturating_sub(MAX_LOOKBACK)..]);
         let succeeded = || later.iter().filter(|other| other.result().is_some());
-        let is_overwritten =
-            || succeeded().any(|other| failed.precedes(other) && effect_of(other) != Effect::Unchanged);
-        // Most compare-and-sets fail for good reason, and some old one would explain almost any stale read.
+        let overwrites =
+            || succeeded().filter(|other| failed.precedes(other) && effect_of(other) != Effect::Unchanged);
+        // Some old failure would explain almost any stale read, and most compare-and-sets fail for good reason.
+        let max_overwrites = usize::from(!matches!(failed.call.command, Command::Cas(..)));
         failed.outcome == Outcome::Failed
-            && !(matches!(failed.call.command, Command::Cas(..)) && is_overwritten())
+            && overwrites().nth(max_overwrites).is_none()
             && succeeded().any(|other| !other.precedes(failed) && depends_on(other, &as_unknown(at)))
     };
     let explains = |&at: &usize| {
@@ -174,7 +175,7 @@ pub fn effective_failure(history: &History, model: Model, violation: &OrderViola
         assumed[at] = as_unknown(at);
         matches!(check(assumed, history.initial(), model, 16 * MAX_BYTES), Some(OrderVerdict::Holds { .. }))
     };
-    let recent = (0..operations.len()).rev().take(MAX_LOOKBACK);
+    let recent = (0..operations.len()).rev().take(MAX_OPERATIONS);
     recent.filter(is_suspect).take(MAX_SUSPECTS).find(explains).map(|at| indices[at])
 }
 

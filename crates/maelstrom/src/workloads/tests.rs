@@ -213,6 +213,12 @@ fn a_failed_write_that_took_effect_is_named() {
     );
     assert!(assessment.witnesses.iter().any(|witness| witness.invocation == 4));
     assert!(!format!("{:?}", assess(3)).contains("failed"), "this one is a stale read");
+    let summary = |operations: &[_]| check(&options(Kind::LinKv), &sequential(operations)).summary;
+    let old = [write(1, "ok"), write(1, "fail"), write(2, "ok"), write(3, "ok"), read(1)];
+    assert!(!summary(&old).contains("failed"), "so is this");
+    let mut busy = vec![write(1, "ok"), write(2, "ok"), write(1, "fail")];
+    busy.extend(std::iter::repeat_n(("cas", json!([0, [7, 8]]), "fail", json!([0, [7, 8]])), 70));
+    assert!(summary(&[busy, vec![read(1)]].concat()).contains("failed"));
 }
 
 #[test]
