@@ -118,14 +118,11 @@ pub(crate) fn ids_of(text: &str) -> impl Iterator<Item = StudentId> + use<> {
     [Some(text.to_owned()), mailbox, first_name_first].into_iter().flatten().filter_map(|id| id.parse().ok())
 }
 
-/// Returns the words of a name in a form that survives Moodle's file names, which drop some punctuation, and its
-/// setting for the order of names.
+/// Returns the words of a name in a form that survives Moodle's file names, which drop some punctuation.
 fn name_key(name: &str) -> Vec<String> {
-    let letters =
-        |word: &str| word.chars().filter(|c| c.is_alphanumeric()).collect::<String>().to_lowercase();
-    let mut words: Vec<String> = name.split([' ', '_']).map(letters).filter(|it| !it.is_empty()).collect();
-    words.sort();
-    words
+    let is_kept = |c: &char| c.is_alphanumeric() || ".-".contains(*c);
+    let letters = |word: &str| word.chars().filter(is_kept).collect::<String>().to_lowercase();
+    name.split([' ', '_']).map(letters).filter(|it| !it.is_empty()).collect()
 }
 
 impl Roster {
@@ -258,7 +255,12 @@ impl Roster {
                         Some(tr!("{name} handed in a file with the ID {id}, which someone else has too.")),
                     )
                 }
-                (Sender::Ambiguous(people), [owner]) if people.contains(owner) => (&owners[..], None),
+                (Sender::Ambiguous(people), [owner]) if people.contains(owner) && !is_shared() => {
+                    let (names, name) = (self.names(people), self.names(&owners));
+                    let note =
+                        tr!("{file}: Its name fits {names}. It counts only for {name}, whose ID it has.");
+                    (&owners[..], Some(note))
+                }
                 (Sender::Ambiguous(people), _) => {
                     let names = self.names(people);
                     (

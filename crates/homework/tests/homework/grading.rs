@@ -456,6 +456,16 @@ fn names_match_without_their_punctuation_unless_that_is_ambiguous() {
     let file = "Bo OBrien_2_assignsubmission_file/a.json";
     assert_eq!(scores(twins.as_bytes(), column, &[(file, "bobrien")]), ["-", "-"]);
     assert_eq!(scores(twins.as_bytes(), column, &[(file, "a@x")]), ["25", "-"]);
+    let mirrored = twins.replace("Bo,O'Brien", "Wei,Li").replace("Bo,OBrien", "Li,Wei");
+    let file = "Li Wei_2_assignsubmission_file/a.json";
+    assert_eq!(scores(mirrored.as_bytes(), column, &[(file, "li")]), ["-", "25"]);
+    assert_eq!(scores(mirrored.as_bytes(), column, &[(file, "a@x")]), ["-", "-"]);
+    let labs =
+        "Identifier,Full name,Group,Grade\nParticipant 1,A,Lab 1 Team 2,\nParticipant 2,B,Lab 2 Team 1,\n";
+    assert_eq!(
+        scores(labs.as_bytes(), "Grade", &[("Lab 2 Team 1_1_assignsubmission_file/a.json", "x")]),
+        ["", "25"]
+    );
     let anonymous = "Identifier,Grade,Maximum grade\nParticipant 9,,100\n";
     assert_eq!(
         scores(anonymous.as_bytes(), "Grade", &[("Participant_9_assignsubmission_file/a.json", "x")]),
