@@ -24,6 +24,16 @@ fn a_restart_between_competing_ballots_exposes_a_promise_reported_as_a_vote() {
 }
 
 #[test]
+fn a_restart_exposes_a_promise_that_is_only_stored_before_the_first_vote() {
+    let source = include_str!("../regressions/right-paxos.js").replacen(
+        "ballot\n  node.persist(stable)",
+        "ballot\n  if (!stable.vote) node.persist(stable)",
+        1,
+    );
+    assert_eq!(judge(&builtin("paxos").unwrap().exercise(), &source, 0).unwrap().verdict, Verdict::Failed);
+}
+
+#[test]
 fn batches_expose_a_stale_tail_that_survives_an_overwrite() {
     assert!(failure("replicated-log", "overwrite-keeps-tail").evidence.contains("at index"));
 }

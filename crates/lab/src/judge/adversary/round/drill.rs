@@ -100,7 +100,16 @@ fn ballots(plan: &Plan) -> Vec<Vec<Phase>> {
             vec![resume(0), all(plan, 0, &[Restart]), pair(plan, 2, 0, &[Decide])],
         ],
     ];
-    vec![stale_vote(0, 1, 2), stale_vote(1, 2, 0), broken_promise]
+    // Node 1 votes, and a second ballot misses that. It promises a third and restarts, and then the second reaches it.
+    let promise_after_vote = vec![
+        vec![vec![pair(plan, 0, 1, &[Play(Reach(1))]), pair(plan, 2, 0, &[Play(Stall(2))])]],
+        vec![
+            vec![pair(plan, 0, 1, &[Play(Stall(2))])],
+            vec![pair(plan, 0, 1, &[Play(Stall(2)), Play(Stall(2))])],
+        ],
+        vec![vec![resume(2), resume(0)]],
+    ];
+    vec![promise_after_vote, stale_vote(0, 1, 2), stale_vote(1, 2, 0), broken_promise]
 }
 
 /// Nodes lead one after another, and learn that they're deposed from a request, from a reply or not at all. Then
