@@ -20,6 +20,8 @@ pub struct SavedWork {
     pub draft: Option<String>,
     /// The drafts that another tab, a link, a file or Reset replaced, most recent last.
     pub earlier_drafts: Vec<String>,
+    /// Whether the last of them is another tab's text, which that tab's next version supersedes.
+    pub is_last_displaced: bool,
     /// The design that runs while the draft has an error.
     pub last_valid: Option<String>,
     /// The most recent code that passed, or the smallest such design.
@@ -53,7 +55,17 @@ impl WorkKey {
     /// Reads the work. Returns the default if there is none or storage is blocked.
     pub fn load(&self) -> SavedWork {
         let text = local_storage().and_then(|storage| storage.get_item(&self.0).ok()?);
-        text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+        let work: SavedWork = text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
+        SavedWork { draft: work.draft.clone().or_else(|| self.load_bare_draft()), ..work }
+    }
+
+    /// Reads a design or a lesson that an older version stored as plain text, under a key of its own.
+    fn load_bare_draft(&self) -> Option<String> {
+        let name = self.0.strip_prefix("faultline.lab.work:")?.replacen("author/lesson", "author", 1);
+        let parts: Vec<&str> =
+            name.splitn(2, '/').flat_map(|it| it.splitn(2, ':')).filter(|it| !it.is_empty()).collect();
+        let is_editor = matches!(parts.first(), Some(&("author" | "design")));
+        local_storage().filter(|_| is_editor)?.get_item(&format!("faultline.{}", parts.join(":"))).ok()?
     }
 
     /// Stores the work. Returns `false` if storage is blocked or full.
@@ -66,6 +78,7 @@ impl WorkKey {
 impl SavedWork {
     /// Keeps a draft that is about to be replaced, forgetting the oldest one if there are too many.
     pub fn set_aside(&mut self, draft: &str) {
+        self.is_last_displaced = false;
         self.earlier_drafts.retain(|earlier| earlier != draft);
         self.earlier_drafts.push(draft.to_owned());
         if self.earlier_drafts.len() > MAX_EARLIER_DRAFTS {
@@ -80,6 +93,8 @@ struct TabCopy {
     work: SavedWork,
     /// The stored draft that this tab's text descends from.
     base: Option<String>,
+    /// Whether this tab has changed the text.
+    is_edited: bool,
     /// Whether storage refused the last change.
     is_unsaved: bool,
 }
@@ -102,7 +117,13 @@ impl TabCopy {
             return (SavedWork { draft: theirs, ..self.work.clone() }, false);
         }
         let displaced = theirs.filter(|it| ![&self.base, &self.work.draft].contains(&&Some(it.clone())));
-        displaced.iter().for_each(|draft| self.work.set_aside(draft));
+        self.is_edited = true;
+        if let Some(draft) = &displaced {
+            let is_superseded = self.work.is_last_displaced;
+            self.work.earlier_drafts.pop_if(|last| is_superseded && Some(&*last) == self.base.as_ref());
+            self.work.set_aside(draft);
+            self.work.is_last_displaced = true;
+        }
         (self.work.clone(), displaced.is_some())
     }
 }
@@ -120,19 +141,27 @@ impl Draft {
     /// Loads the work at `key`. Without one, nothing is loaded or stored. A page can have one draft.
     pub fn open(key: Option<WorkKey>) -> Draft {
         let work = key.as_ref().map(WorkKey::load).unwrap_or_default();
-        let copy = TabCopy { base: work.draft.clone(), work, is_unsaved: false };
-        let kept = visit::take::<TabCopy>(VISIT_KEY).filter(|it| it.is_unsaved || it.work.draft != copy.base);
+        let copy = TabCopy { base: work.draft.clone(), work, ..TabCopy::default() };
+        let kept = visit::take::<TabCopy>(VISIT_KEY);
+        let copy = TabCopy { is_edited: kept.as_ref().is_some_and(|it| it.is_edited), ..copy };
+        let kept = kept.filter(|it| it.is_unsaved || it.is_edited && it.work.draft != copy.base);
         let draft = Draft {
             copy: RwSignal::new(copy),
             has_conflict: RwSignal::new(false),
             key: StoredValue::new(key),
         };
-        if let Some(TabCopy { work, base, is_unsaved }) = kept {
-            draft.copy.update(|copy| match is_unsaved {
-                true => *copy = TabCopy { work: work.clone(), base, is_unsaved },
-                false => copy.base = base,
+        if let Some(kept) = kept {
+            draft.copy.update(|copy| match kept.is_unsaved {
+                true => *copy = kept.clone(),
+                false => copy.base.clone_from(&kept.base),
             });
-            draft.update(|it| it.draft.clone_from(&work.draft));
+            draft.update(|it| {
+                if kept.is_edited {
+                    it.draft.clone_from(&kept.work.draft);
+                }
+            });
+        } else {
+            visit::save(VISIT_KEY, &draft.copy.get_untracked());
         }
         on_window(leptos::ev::beforeunload, move |event| {
             if !untrack(|| draft.is_saved()) {
@@ -145,6 +174,12 @@ impl Draft {
     /// Reads the work, with this tab's text as its draft. Reactive.
     pub fn with<T>(self, read: impl FnOnce(&SavedWork) -> T) -> T {
         self.copy.with(|copy| read(&copy.work))
+    }
+
+    /// Returns the earlier drafts, including any that other tabs have just set aside, and any that storage has refused.
+    pub fn earlier_drafts(self) -> Vec<String> {
+        self.update(|_| {});
+        untrack(|| self.with(|work| work.earlier_drafts.clone()))
     }
 
     /// Returns `false` while storage is blocked or full. Reactive.
@@ -179,7 +214,7 @@ impl Draft {
         self.update(|work| {
             work.earlier_drafts.retain(|other| *other != earlier && Some(other.as_str()) != current);
             work.earlier_drafts.splice(..0, current.map(str::to_owned));
-            work.draft = Some(earlier.clone());
+            (work.draft, work.is_last_displaced) = (Some(earlier.clone()), false);
         });
         self.has_conflict.set(false);
         Some(earlier)
@@ -213,8 +248,12 @@ mod tests {
         SavedWork { draft: Some(draft.to_owned()), earlier_drafts, ..SavedWork::default() }
     }
 
+    fn conflict(draft: &str, earlier: &[&str]) -> (SavedWork, bool) {
+        (SavedWork { is_last_displaced: true, ..work(draft, earlier) }, true)
+    }
+
     fn tab(text: &str) -> TabCopy {
-        TabCopy { work: work(text, &[]), base: Some(text.to_owned()), is_unsaved: false }
+        TabCopy { work: work(text, &[]), base: Some(text.to_owned()), ..TabCopy::default() }
     }
 
     fn type_in(tab: &mut TabCopy, stored: SavedWork, text: &str) -> (SavedWork, bool) {
@@ -224,10 +263,17 @@ mod tests {
     #[test]
     fn an_edit_sets_aside_only_another_tabs_draft() {
         assert_eq!(type_in(&mut tab("a"), work("a", &[]), "a "), (work("a ", &[]), false));
+        assert_eq!(type_in(&mut tab("a"), work("solved", &["x"]), "a "), conflict("a ", &["x", "solved"]));
+    }
+
+    #[test]
+    fn alternating_tabs_keep_one_version_each() {
         assert_eq!(
-            type_in(&mut tab("a"), work("solved", &["x"]), "a "),
-            (work("a ", &["x", "solved"]), true)
+            type_in(&mut tab("a1"), conflict("b1", &["x", "a1"]).0, "a2"),
+            conflict("a2", &["x", "b1"])
         );
+        let after_reset = type_in(&mut tab("a1"), work("b1", &["a1"]), "starter");
+        assert_eq!(after_reset, conflict("starter", &["a1", "b1"]));
     }
 
     #[test]
@@ -241,9 +287,6 @@ mod tests {
     #[test]
     fn a_refused_draft_is_stored_with_the_next_change() {
         let mut refused = TabCopy { work: work("new", &["mine"]), is_unsaved: true, ..tab("a") };
-        assert_eq!(
-            refused.merge(work("b", &["theirs"]), &|_| {}),
-            (work("new", &["theirs", "mine", "b"]), true)
-        );
+        assert_eq!(refused.merge(work("b", &["theirs"]), &|_| {}), conflict("new", &["theirs", "mine", "b"]));
     }
 }

@@ -85,6 +85,37 @@ for (const editor of EDITORS) {
   });
 }
 
+test('reloading a tab that was never edited leaves the draft alone', async ({ page, context }) => {
+  const [lab, other] = [EDITORS[0], await context.newPage()];
+  await page.goto(lab.path);
+  await other.goto(lab.path);
+  await button(other, 'Hint').click();
+  await prepend(page, lab, 'solved');
+  await other.reload();
+  await expect(await textBox(other, lab)).toContainText('solved');
+  expect(await savedDraft(page, 'echo')).toContain('solved');
+});
+
+test('a lesson survives an older version’s storage, and then “New” in another tab', async ({ page, context }) => {
+  await page.goto('guide/');
+  await page.evaluate(() => localStorage.setItem('faultline.author', 'an old draft'));
+  await page.goto('author/');
+  await expect(await textBox(page, EDITORS[2])).toHaveText('an old draft');
+  await button(page, 'New').click();
+  await expect(await textBox(page, EDITORS[2])).not.toContainText('an old draft');
+  const other = await context.newPage();
+  await other.goto('author/');
+  await button(other, 'Earlier draft').click();
+  await expect(await textBox(other, EDITORS[2])).toHaveText('an old draft');
+});
+
+test('an assignment keeps its instructions before any item is picked', async ({ page }) => {
+  await page.goto('homework/new/');
+  await page.getByLabel('Instructions').fill('Use your email address');
+  await page.reload();
+  await expect(page.getByLabel('Instructions')).toHaveValue('Use your email address');
+});
+
 test('a link to an oversized system is refused, and never becomes the draft', { tag: '@core' }, async ({ page }) => {
   await page.goto('design/');
   await prepend(page, EDITORS[1], 'mine');

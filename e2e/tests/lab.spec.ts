@@ -53,7 +53,8 @@ test('a lost message breaks a broadcast, as it does on the command line @desktop
   await expect(player.outcome).toContainText('n2 never receives 7');
   await expect(results(page).locator('.passed')).toHaveCount(2);
   await expect(results(page).locator('.failed')).toContainText('Message loss');
-  await expect(failingRun(page).getByRole('listitem').last()).toContainText('The network drops that message');
+  await expect(failingRun(page).getByRole('listitem').nth(2)).toContainText('The network drops that message');
+  await expect(failingRun(page).getByRole('listitem').last()).toContainText('n2 has no timer set');
   await expect(page.locator('.lost-message')).toHaveCount(1);
   await expectAccessible(page, 'a failing run');
   await showPane(page, 'Code');

@@ -239,11 +239,15 @@ impl AuthorState {
         })));
     }
 
-    /// Replaces the text, keeping the previous version for undo.
+    /// Replaces the text, keeping the previous version for undo and among the earlier drafts.
     fn replace(self, text: &str, message: String) {
         let previous = self.text();
+        let is_worth_keeping = !previous.trim().is_empty() && previous != text;
+        if is_worth_keeping {
+            self.draft.update(|work| work.set_aside(&previous));
+        }
         self.editor.replace(text);
-        self.last_action.set(Some((message, !previous.trim().is_empty() && previous != self.text())));
+        self.last_action.set(Some((message, is_worth_keeping)));
     }
 
     fn restore_draft(self) {

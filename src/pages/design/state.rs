@@ -119,11 +119,14 @@ impl Page {
         }
         let text =
             opening.linked_text.clone().or(draft.clone()).unwrap_or_else(|| opening.default_text.clone());
-        let error = System::parse(&text).err();
-        let candidates = [Some(&text), draft.as_ref(), last_valid.as_ref(), Some(&opening.default_text)];
+        let parsed = System::parse(&text);
+        let error = parsed.as_ref().err().cloned();
+        let candidates = [draft.as_ref(), last_valid.as_ref(), Some(&opening.default_text)];
         let parse = |text: &String| Some((text.clone(), System::parse(text).ok()?));
-        let (valid_text, system) =
-            candidates.into_iter().flatten().find_map(parse).expect("the default text is valid");
+        let (valid_text, system) = parsed.map_or_else(
+            |_| candidates.into_iter().flatten().find_map(parse).expect("the default text is valid"),
+            |system| (text.clone(), system),
+        );
         // Undo leads from a link back to the draft, and from an error back to what's running.
         let mut past: Vec<String> =
             error.iter().map(|_| valid_text.clone()).chain(draft).filter(|it| *it != text).collect();
@@ -236,7 +239,10 @@ impl Page {
         if current == text {
             return;
         }
-        if text.len() > current.len() + MAX_KEYSTROKE_BYTES {
+        let is_same = |(old, new): &(u8, u8)| old == new;
+        let prefix = current.bytes().zip(text.bytes()).take_while(is_same).count();
+        let suffix = current.bytes().rev().zip(text.bytes().rev()).take_while(is_same).count();
+        if text.len() > (prefix + suffix).min(current.len()) + MAX_KEYSTROKE_BYTES {
             return self.commit(text);
         }
         if self.debounce.with_value(Option::is_some) {

@@ -33,7 +33,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
     with_listings(None, move |listings| {
         let from = query_parameter("from");
         let preselected = || listings.0.iter().filter(|listing| Some(&listing.lesson) == from.as_ref());
-        let (title, items) = match &assignment {
+        let (mut title, items) = match &assignment {
             Ok(assignment) => (assignment.title().to_owned(), assignment.items().to_vec()),
             Err(_) => (
                 preselected().next().map(|listing| listing.source.clone()).unwrap_or_default(),
@@ -42,9 +42,12 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         };
         let mut options = assignment.as_ref().map(|it| it.options().clone()).unwrap_or_default();
         let draw = options.draw.take();
+        // The URL has the teacher's text only once an item is picked.
+        if let Some(terms) = visit::take("terms") {
+            (title, options.instructions, options.due, options.hides_hints) = terms;
+        }
         let draft = Draft {
-            // The URL has the title only once an item is picked.
-            title: RwSignal::new(visit::take("title").unwrap_or(title)),
+            title: RwSignal::new(title),
             items: RwSignal::new(items),
             draw: RwSignal::new(draw.map(|count| count.to_string()).unwrap_or_default()),
             options: RwSignal::new(options),
@@ -262,7 +265,9 @@ impl Draft {
             self.build(Options { draw, ..self.options.get() })
         });
         effect(move |_| {
-            visit::save("title", &self.title.get());
+            self.options.with(|it| {
+                visit::save("terms", &(self.title.get(), &it.instructions, &it.due, it.hides_hints))
+            });
             // An invalid number shouldn't cost the teacher the rest on a reload.
             let saved = assignment.get().or_else(|_| {
                 let mut options = self.options.get();

@@ -136,7 +136,7 @@ impl Files {
 
     /// Renders a button for each draft that a link, a file or another tab has replaced, most recent first.
     fn earlier_drafts(self) -> Option<View> {
-        let mut drafts = self.page.opening.saved.load().earlier_drafts;
+        let mut drafts = self.page.draft.earlier_drafts();
         drafts.retain(|draft| self.page.text.with(|text| text != draft));
         let row = |draft: String| {
             let label =

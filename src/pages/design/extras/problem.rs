@@ -9,7 +9,7 @@ use faultline_system::{Problem, System};
 
 use super::job::Job;
 use super::{Page, Visit, alert, invalid_document};
-use crate::draft::WorkKey;
+use crate::draft::{SavedWork, WorkKey};
 use crate::location::query_parameter;
 use crate::ui::*;
 use crate::widgets::{focus_on, reveal};
@@ -30,7 +30,11 @@ pub struct Attempt {
 
 impl Attempt {
     pub fn new(saved: &WorkKey) -> Attempt {
-        Attempt { job: Job::new(), checked: RwSignal::new(None), best: RwSignal::new(best_machines(saved)) }
+        Attempt {
+            job: Job::new(),
+            checked: RwSignal::new(None),
+            best: RwSignal::new(best_machines(&saved.load())),
+        }
     }
 
     fn check(self, page: Page, slug: &str) {
@@ -47,11 +51,13 @@ impl Attempt {
                 SimulateResponse::Failed(reason) => Err(tr!("The design can’t be checked: {reason}.")),
                 _ => return,
             };
-            if let Ok(Judgment { failure: None, machines, .. }) = result
-                && self.best.get_untracked().is_none_or(|best| machines <= best)
-            {
-                self.best.set(Some(machines));
-                page.draft.update(|work| work.passed = Some(design.clone()));
+            if let Ok(Judgment { failure: None, machines, .. }) = result {
+                page.draft.update(|work| {
+                    if best_machines(work).is_none_or(|best| machines <= best) {
+                        work.passed = Some(design.clone());
+                    }
+                });
+                self.best.set(untrack(|| page.draft.with(best_machines)));
             }
             self.checked.set(Some((design.clone(), result)));
             request_animation_frame(|| reveal(".problem-result"));
@@ -67,8 +73,8 @@ impl Attempt {
     }
 }
 
-fn best_machines(saved: &WorkKey) -> Option<usize> {
-    Some(System::parse(&saved.load().passed?).ok()?.machine_count())
+fn best_machines(work: &SavedWork) -> Option<usize> {
+    Some(System::parse(work.passed.as_ref()?).ok()?.machine_count())
 }
 
 /// Returns the `lang` attribute of the problems' own text, if it needs one.
@@ -216,7 +222,7 @@ fn byline() -> Option<View> {
 
 fn list(current: &'static str) -> View {
     let item = |Problem { slug, title, brief, .. }| {
-        let solved = best_machines(&WorkKey::design(None, slug));
+        let solved = best_machines(&WorkKey::design(None, slug).load());
         view! {
             <li>
                 <a href=format!("design/{slug}/") aria-current=(slug == current).then_some("page")>
