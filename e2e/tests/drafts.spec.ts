@@ -120,7 +120,9 @@ test('a link to an oversized system is refused, and never becomes the draft', { 
   await page.goto('design/');
   await prepend(page, EDITORS[1], 'mine');
   for (const name of ['merge-bomb', 'many-set-faults']) {
-    await page.goto(readFileSync(join(import.meta.dirname, `../../crates/system/tests/regressions/${name}.link.txt`), 'utf8').trim());
+    const link = readFileSync(join(import.meta.dirname, `../../crates/system/tests/regressions/${name}.link.txt`), 'utf8');
+    // Only the fragment changes, and then the page reloads itself.
+    await Promise.all([page.waitForEvent('load'), page.goto(link.trim())]);
     await expect(page.getByText(/The system in this link can’t run/).first()).toBeVisible();
     expect(await savedDraft(page, 'design/')).toMatch(/^# mine/);
   }
