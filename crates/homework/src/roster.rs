@@ -234,64 +234,60 @@ impl Roster {
         let mut files = vec![vec![]; self.people.len()];
         for (row, sender) in sent {
             let Some(id) = &row.student else { continue };
-            let (file, owners) = (&row.file, self.find(|person| person.ids.contains(id)));
             let is_shared =
-                || sent.iter().any(|(row, other)| row.student.as_ref() == Some(id) && other != sender);
-            let (people, note) = match (sender, &owners[..]) {
-                (Sender::Known(people), _) if owners.iter().any(|&owner| self.is_on_team(owner, people)) => {
-                    (&people[..], None)
-                }
-                // A gradebook doesn't have every kind of ID that a teacher may have asked for.
-                (Sender::Known(people), []) if !is_shared() => {
-                    let name = self.names(people);
-                    let note =
-                        tr!("{name} used the ID {id}, which isn’t in the gradebook. The file counts anyway.");
-                    (&people[..], Some(note))
-                }
-                (Sender::Known(people), _) => {
-                    let name = self.names(people);
-                    (
-                        &[][..],
-                        Some(tr!("{name} handed in a file with the ID {id}, which someone else has too.")),
-                    )
-                }
-                (Sender::Ambiguous(people), [owner]) if people.contains(owner) && !is_shared() => {
-                    let (names, name) = (self.names(people), self.names(&owners));
-                    let note =
-                        tr!("{file}: Its name fits {names}. It counts only for {name}, whose ID it has.");
-                    (&owners[..], Some(note))
-                }
-                (Sender::Ambiguous(people), _) => {
-                    let names = self.names(people);
-                    (
-                        &[][..],
-                        Some(tr!(
-                            "{file}: It could be from any of these, so nobody gets its score: {names}."
-                        )),
-                    )
-                }
-                (Sender::Unlisted, [_]) if !is_shared() => {
-                    let name = self.names(&owners);
-                    let note = tr!(
-                        "{file}: Its sender isn’t in the gradebook, so it counts only for {name}, whose ID it has. For groups, use the grading worksheet."
-                    );
-                    (&owners[..], Some(note))
-                }
-                (Sender::Unlisted, [_]) => (
-                    &[][..],
-                    Some(tr!(
-                        "{name} handed in a file with the ID {id}, which someone else has too.",
-                        name = file
-                    )),
-                ),
-                (Sender::Unknown, [_]) => (&owners[..], None),
-                (_, []) => (&[][..], Some(tr!("{file}: Nobody in the gradebook has the ID {id}."))),
-                _ => (&[][..], Some(tr!("{file}: Several students in the gradebook have the ID {id}."))),
-            };
-            people.iter().for_each(|&person| files[person].push(*row));
+                sent.iter().any(|(row, other)| row.student.as_ref() == Some(id) && other != sender);
+            let (people, note) = self.credit(&row.file, id, sender, is_shared);
+            people.into_iter().for_each(|person| files[person].push(*row));
             notes.extend(note);
         }
         files
+    }
+
+    /// Returns the people for whom one file counts, and a note if there's any doubt. `is_shared` says whether another
+    /// sender used the same ID.
+    fn credit(
+        &self,
+        file: &str,
+        id: &StudentId,
+        sender: &Sender,
+        is_shared: bool,
+    ) -> (Vec<usize>, Option<String>) {
+        let owners = self.find(|person| person.ids.contains(id));
+        let clash = |name: &str| tr!("{name} handed in a file with the ID {id}, which someone else has too.");
+        let (people, note) = match (sender, &owners[..]) {
+            (Sender::Known(people), _) if owners.iter().any(|&owner| self.is_on_team(owner, people)) => {
+                return (people.clone(), None);
+            }
+            (Sender::Unknown, [_]) => return (owners, None),
+            // A gradebook doesn't have every kind of ID that a teacher may have asked for.
+            (Sender::Known(people), []) if !is_shared => {
+                let name = self.names(people);
+                (
+                    people.clone(),
+                    tr!("{name} used the ID {id}, which isn’t in the gradebook. The file counts anyway."),
+                )
+            }
+            (Sender::Known(people), _) => (vec![], clash(&self.names(people))),
+            (Sender::Ambiguous(people), [owner]) if people.contains(owner) && !is_shared => {
+                let (names, name) = (self.names(people), self.names(&owners));
+                (owners, tr!("{file}: Its name fits {names}. It counts only for {name}, whose ID it has."))
+            }
+            (Sender::Ambiguous(people), _) => {
+                let names = self.names(people);
+                (vec![], tr!("{file}: It could be from any of these, so nobody gets its score: {names}."))
+            }
+            (Sender::Unlisted, [_]) if is_shared => (vec![], clash(file)),
+            (Sender::Unlisted, [_]) => {
+                let name = self.names(&owners);
+                let note = tr!(
+                    "{file}: Its sender isn’t in the gradebook, so it counts only for {name}, whose ID it has. For groups, use the grading worksheet."
+                );
+                (owners, note)
+            }
+            (_, []) => (vec![], tr!("{file}: Nobody in the gradebook has the ID {id}.")),
+            _ => (vec![], tr!("{file}: Several students in the gradebook have the ID {id}.")),
+        };
+        (people, Some(note))
     }
 
     /// Returns `true` if `person` is one of `people`, or submits with one of them.
