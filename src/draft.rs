@@ -38,40 +38,48 @@ pub struct SavedWork {
 
 /// The place of a [`SavedWork`] in storage.
 #[derive(Clone, Debug)]
-pub struct WorkKey(String);
+pub struct WorkKey {
+    name: String,
+    /// The key under which an older version stored the draft as plain text.
+    former_name: Option<String>,
+}
 
 impl WorkKey {
     /// Returns the key of the work on `slug`. `owner` keeps apart the assignments of students who share a browser, and
     /// is `None` outside of assignments.
     pub fn new(owner: Option<&str>, slug: &str) -> WorkKey {
-        WorkKey(format!("faultline.lab.work:{slug}:{}", owner.unwrap_or_default()))
+        WorkKey {
+            name: format!("faultline.lab.work:{slug}:{}", owner.unwrap_or_default()),
+            former_name: None,
+        }
     }
 
     /// Like [`WorkKey::new`], for a design problem. The visitor's own system has an empty `slug`.
     pub fn design(owner: Option<&str>, slug: &str) -> WorkKey {
-        WorkKey::new(owner, &format!("design/{slug}"))
+        let parts = ["faultline.design", slug].into_iter().chain(owner).filter(|part| !part.is_empty());
+        WorkKey {
+            former_name: Some(Vec::from_iter(parts).join(":")),
+            ..WorkKey::new(owner, &format!("design/{slug}"))
+        }
+    }
+
+    /// Returns the key of the lesson editor's work.
+    pub fn lesson() -> WorkKey {
+        WorkKey { former_name: Some("faultline.author".to_owned()), ..WorkKey::new(None, "author/lesson") }
     }
 
     /// Reads the work. Returns the default if there is none or storage is blocked.
     pub fn load(&self) -> SavedWork {
-        let text = local_storage().and_then(|storage| storage.get_item(&self.0).ok()?);
-        let work: SavedWork = text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
-        SavedWork { draft: work.draft.clone().or_else(|| self.load_bare_draft()), ..work }
-    }
-
-    /// Reads a design or a lesson that an older version stored as plain text, under a key of its own.
-    fn load_bare_draft(&self) -> Option<String> {
-        let name = self.0.strip_prefix("faultline.lab.work:")?.replacen("author/lesson", "author", 1);
-        let parts: Vec<&str> =
-            name.splitn(2, '/').flat_map(|it| it.splitn(2, ':')).filter(|it| !it.is_empty()).collect();
-        let is_editor = matches!(parts.first(), Some(&("author" | "design")));
-        local_storage().filter(|_| is_editor)?.get_item(&format!("faultline.{}", parts.join(":"))).ok()?
+        let read = |key: &str| local_storage()?.get_item(key).ok()?;
+        let work: SavedWork =
+            read(&self.name).and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
+        SavedWork { draft: work.draft.or_else(|| read(self.former_name.as_ref()?)), ..work }
     }
 
     /// Stores the work. Returns `false` if storage is blocked or full.
     pub fn store(&self, work: &SavedWork) -> bool {
         let (Some(storage), Ok(text)) = (local_storage(), serde_json::to_string(work)) else { return false };
-        storage.set_item(&self.0, &text).is_ok()
+        storage.set_item(&self.name, &text).is_ok()
     }
 }
 
@@ -133,7 +141,7 @@ impl TabCopy {
 pub struct Draft {
     copy: RwSignal<TabCopy>,
     /// Whether another tab's draft has been set aside since the user last dismissed that news.
-    pub has_conflict: RwSignal<bool>,
+    has_conflict: RwSignal<bool>,
     key: StoredValue<Option<WorkKey>>,
 }
 

@@ -71,7 +71,7 @@ pub fn Author(url: PageUrl) -> impl IntoView {
         Ok(_) => {}
         Err(message) => status.set(CompileStatus::Aborted(message)),
     });
-    let draft = Draft::open(Some(WorkKey::new(None, "author/lesson")));
+    let draft = Draft::open(Some(WorkKey::lesson()));
     let page =
         AuthorState { editor, draft, compiler, status, lesson, last_action: RwSignal::new(None), debounce };
     page.load_format(names);
