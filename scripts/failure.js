@@ -113,7 +113,7 @@ export function showRestart(kind) {
   setTimeout(remove, RESTART_NOTICE_MS);
 }
 
-/** Picks the language the same way as src/language.rs. */
+/** Picks the language the same way as src/platform/language.rs. */
 function preferredLanguage() {
   let language = new URLSearchParams(location.search).get('lang');
   // A handout keeps the language that it was exported in.

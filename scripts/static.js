@@ -8,7 +8,7 @@
     // Storage is blocked, so the system's theme applies.
   }
 
-  /** Returns the language in the URL, which is also saved, or else the saved one. See src/language.rs. */
+  /** Returns the language in the URL, which is also saved, or else the saved one. See src/platform/language.rs. */
   const chosenLanguage = () => {
     const requested = new URLSearchParams(location.search).get('lang')?.match(/^(en|es)$/)?.[0];
     try {

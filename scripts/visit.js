@@ -1,4 +1,4 @@
-// Keeps a page's state across a reload, and restarts the app if WebAssembly traps. src/visit.rs is the other half.
+// Keeps a page's state across a reload, and restarts the app if WebAssembly traps. src/platform/visit.rs is the other half.
 //
 // The app can't run after a trap, so it hands over its state as that changes. Only this script stores it.
 

@@ -20,8 +20,8 @@ use web_sys::MessageEvent;
 
 pub use self::post::emit;
 use crate::session::{LessonStatus, Session};
+use crate::ui::widgets::{ThemeState, use_theme, when_fetched};
 use crate::ui::*;
-use crate::widgets::{ThemeState, use_theme, when_fetched};
 
 /// The return value of an API call, or an error message.
 type ApiResult = Result<JsValue, String>;
@@ -104,9 +104,9 @@ fn fetch_and_install(page: Page) {
     });
     let owner = Owner::current().unwrap_or_default();
     leptos::task::spawn_local(async move {
-        crate::prerender::wait_for_first_run().await;
+        crate::platform::prerender::wait_for_first_run().await;
         // Scripts expect the page to be fully loaded once the API exists.
-        crate::prerender::fetch_extras().await;
+        crate::platform::prerender::fetch_extras().await;
         let take_backlog = move || backlog.try_update_value(Option::take).flatten().unwrap_or_default();
         owner.with(|| when_fetched(installer, move |install| install(page, take_backlog())));
     });

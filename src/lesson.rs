@@ -1,6 +1,6 @@
 //! The lesson pane: a step's text, its question or task, and the main button.
 //!
-//! The lesson's logic is in [`faultline_lessons::player`], and the run is in the session. This module connects
+//! The lesson's logic is in [`faultline_player::player`], and the run is in the session. This module connects
 //! the two and renders the text.
 
 mod adviser;
@@ -31,29 +31,28 @@ mod status;
 mod step;
 mod worksheet;
 
-use faultline_catalog as catalog;
-use faultline_lessons::player::Input;
-use faultline_lessons::runner::{LessonRunner, Phase, Screen};
-use faultline_lessons::{Lesson, LessonPart, find_lesson};
-use serde::de::DeserializeOwned;
-use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
-
-use crate::keys;
-use crate::language;
-use crate::location::collection;
-use crate::prerender;
-use crate::progress::ProgressStore;
-use crate::session::{Session, SessionError, Severity, StepDirection, use_session};
-use crate::ui::*;
-use crate::widgets::{LazyPane, lazy, lazy_from};
 pub use assigned::{AssignedPane, ReviewPane};
 pub use custom_pane::{CustomLessonPane, LessonSource};
+use faultline_catalog as catalog;
+use faultline_course::{Lesson, LessonPart, find_lesson};
+use faultline_player::player::Input;
+use faultline_player::runner::{LessonRunner, Phase, Screen};
 pub use incidents::IncidentPane;
 pub use place::Place;
 pub use player::LessonPlayer;
 pub use puzzle::fetch_campaign;
 pub use review_card::{ReviewHost, review_card};
+use serde::de::DeserializeOwned;
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
+
+use crate::platform::location::collection;
+use crate::platform::progress::ProgressStore;
+use crate::platform::{language, prerender};
+use crate::session::{Session, SessionError, Severity, StepDirection, use_session};
+use crate::shell::keys;
+use crate::ui::widgets::{LazyPane, lazy, lazy_from};
+use crate::ui::*;
 
 /// The pane for a built-in lesson.
 #[component]
@@ -241,7 +240,7 @@ async fn request(address: &str) -> Result<web_sys::Response, String> {
 async fn parse_response<T: DeserializeOwned>(response: web_sys::Response) -> Result<T, String> {
     let damaged = |_: JsValue| tr!("the file is damaged").to_owned();
     let json = JsFuture::from(response.json().map_err(damaged)?).await.map_err(damaged)?;
-    crate::json::from_value(&json).ok_or_else(|| damaged(json))
+    crate::platform::json::from_value(&json).ok_or_else(|| damaged(json))
 }
 
 fn waiting(title: &str) -> View {

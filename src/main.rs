@@ -4,39 +4,17 @@
 //! specific protocol, and only [`session::Session`] may modify a world.
 
 mod api;
-mod charts;
-mod checks;
-mod draft;
-mod exchange;
-mod faults;
-mod history;
-mod inspector;
-mod json;
-mod keys;
-mod lab;
-mod language;
 mod lesson;
-mod location;
-mod page_url;
 mod pages;
-mod plan;
-mod playback;
-mod plot;
-mod prerender;
-mod present;
-mod progress;
-mod script;
+mod platform;
 mod session;
 mod shell;
-mod spacetime;
 mod stage;
-mod transport;
 mod ui;
-mod visit;
-mod widgets;
-mod worker;
+mod workbench;
 
-use crate::page_url::PageUrl;
+use crate::platform::page_url::PageUrl;
+use crate::platform::{language, prerender, visit, worker};
 use crate::ui::*;
 
 /// Smaller and faster than the default allocator.
@@ -62,7 +40,7 @@ async fn mount_page() {
     }
     // Match on the tag as well, because the home page has a section with the same ID.
     if let Ok(Some(outline)) = document().query_selector("pre#course") {
-        faultline_lessons::init_outline(|| outline.text_content().unwrap_or_default());
+        faultline_course::init_outline(|| outline.text_content().unwrap_or_default());
     }
     // Remove the static fallback content.
     if let Some(prose) = document().get_element_by_id("prose") {

@@ -17,9 +17,9 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 
-use crate::page_url::{PageKind, PageUrl};
+use crate::platform::page_url::{PageKind, PageUrl};
+use crate::ui::widgets::{LazyPane, apply_theme, lazy};
 use crate::ui::*;
-use crate::widgets::{LazyPane, apply_theme, lazy};
 
 chunk! {
     home: fn load_home(url: PageUrl) -> LazyPane {

@@ -9,6 +9,7 @@
 mod branching;
 mod engine;
 mod error;
+pub mod frame_loop;
 mod lesson;
 mod lost_messages;
 mod restrictions;
@@ -18,29 +19,28 @@ mod transport;
 
 use std::sync::Arc;
 
+pub use error::SessionError;
 use faultline_catalog as catalog;
-use faultline_lessons::Arrangement;
-use faultline_lessons::pacing::Pacing;
-use faultline_lessons::player::Input;
-use faultline_lessons::runner::Screen;
+use faultline_course::Arrangement;
 use faultline_model::{Cast, Metadata, NodeId, Time};
+use faultline_player::pacing::Pacing;
+use faultline_player::player::Input;
+use faultline_player::runner::Screen;
 use faultline_scene::{Drag, Staging};
 use faultline_sim::{
     Action, BranchView, Event, Narration, NodeView, Operation, OutlineRow, Plan, PlanChange, PlanError, Run,
     Scenario, Timeline, Tree, WorldView, export, outline, perform,
 };
-
-use self::branching::{graft, shares_prefix};
-use self::engine::Engine;
-use crate::ui::*;
-
-pub use error::SessionError;
 pub use lesson::{AnswerStatus, GoalStatus, LessonStatus, StageConfig, StepDirection};
 pub use lost_messages::{LostMessage, progress};
 pub use restrictions::{Feature, Restrictions};
 pub use startup::{RunPosition, StartupOptions};
 pub use state::{LowerTab, Notice, Pane, Remark, Severity, Snapshot, Speed, Target};
 pub use transport::ThrottledPane;
+
+use self::branching::{graft, shares_prefix};
+use self::engine::Engine;
+use crate::ui::*;
 
 /// The lesson player's decision after an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

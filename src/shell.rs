@@ -1,7 +1,9 @@
 //! The layout shared by all player pages: the header, its sheets and the panes.
 
 mod embedding;
+pub mod keys;
 mod lesson_header;
+pub mod present;
 mod sheets;
 mod snippet;
 mod transport;
@@ -14,25 +16,22 @@ use leptos::ev::{KeyboardEvent, MouseEvent};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
-use crate::checks;
-use crate::exchange::{Exchange, ExchangeStatusBar};
-use crate::history::{History, StageOrHistory};
-use crate::inspector::Inspector;
-use crate::keys;
-use crate::page_url::PageUrl;
-use crate::playback;
-use crate::present;
-use crate::session::{Pane, Session, ThrottledPane, use_session};
+use crate::platform::exchange::{Exchange, ExchangeStatusBar};
+use crate::platform::page_url::PageUrl;
+use crate::session::{Pane, Session, ThrottledPane, frame_loop, use_session};
 use crate::shell::lesson_header::LessonHeader;
 pub use crate::shell::lesson_header::{details_button, details_were_open};
 use crate::shell::sheets::load_sheet;
 pub use crate::shell::sheets::{Sheet, copy_to_clipboard};
 pub use crate::shell::snippet::{Snippet, SnippetFormat};
 pub use crate::shell::transport::CompactTransport;
-use crate::spacetime::load_diagram;
-use crate::transport::Transport;
+use crate::ui::widgets::{LazyPane, LiveRegion, deferred, focus_on, lazy};
 use crate::ui::*;
-use crate::widgets::{LazyPane, LiveRegion, deferred, focus_on, lazy};
+use crate::workbench::checks;
+use crate::workbench::history::{History, StageOrHistory};
+use crate::workbench::inspector::Inspector;
+use crate::workbench::spacetime::load_diagram;
+use crate::workbench::transport::Transport;
 
 /// The titles and links in a player's header.
 #[derive(Clone, Debug, PartialEq)]
@@ -54,9 +53,9 @@ pub fn start_session(url: &PageUrl) -> Session {
     checks::provide(session);
     url.apply_to(session);
     // A presentation in a frame doesn't record itself in the URL.
-    crate::visit::keep("presenting", session.presenting);
+    crate::platform::visit::keep("presenting", session.presenting);
     Exchange::provide(&url.page, Some(session));
-    playback::run();
+    frame_loop::run();
     prefetch();
     session
 }
@@ -64,7 +63,7 @@ pub fn start_session(url: &PageUrl) -> Session {
 /// Prefetches the sheets and the workbench shortly after startup, so that they open without a delay.
 fn prefetch() {
     leptos::task::spawn_local(async {
-        crate::prerender::wait_for_first_run().await;
+        crate::platform::prerender::wait_for_first_run().await;
         TimeoutFuture::new(1_500).await;
         // A chunk that fails to load is retried when it is opened.
         let _ = load_sheet::fetch().await;
@@ -74,7 +73,7 @@ fn prefetch() {
 
 /// Loads the workbench so that it renders in one pass. A failure is reported when the pane is displayed.
 pub async fn fetch_workbench() {
-    crate::prerender::fetch_extras().await;
+    crate::platform::prerender::fetch_extras().await;
     let _ = load_workbench::fetch().await;
 }
 

@@ -4,6 +4,7 @@
 //! interaction: focus, highlighting, gestures and menus.
 
 mod context;
+pub mod faults;
 mod focus;
 mod free_play;
 mod gestures;
@@ -20,7 +21,7 @@ mod viewport;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::player::Input;
+use faultline_player::player::Input;
 use faultline_scene::Gesture;
 use faultline_sim::Narration;
 use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
@@ -32,10 +33,10 @@ use self::particles::ParticleCanvas;
 use self::partition::PartitionTool;
 use self::picture::Picture;
 use self::view_tool::ViewTool;
-use crate::faults::{Menu, StageBar, Tool, tool_panel};
 use crate::session::{Target, use_session};
+use crate::stage::faults::{Menu, StageBar, Tool, tool_panel};
+use crate::ui::widgets::{LazyPane, Notices, deferred, lazy, when_fetched};
 use crate::ui::*;
-use crate::widgets::{LazyPane, Notices, deferred, lazy, when_fetched};
 
 /// The longest time between the two taps of a double tap.
 const DOUBLE_TAP_MS: f64 = 400.0;

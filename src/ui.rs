@@ -7,9 +7,11 @@
 
 mod browser;
 mod control_flow;
+pub mod plot;
 mod signal;
 mod tag;
 mod view;
+pub mod widgets;
 
 pub use faultline_i18n::{msg, tr, translate, trn};
 pub use faultline_markup::view;

@@ -137,7 +137,7 @@ async function captureLab() {
   const page = await open('lab/broadcast/', { width: 1440, height: 900 });
   // The judge runs in a worker, in real time.
   await page.clock.resume();
-  const source = await readFile(join(root, 'crates/lab/exercises/03-broadcast/send-once.js'), 'utf8');
+  const source = await readFile(join(root, 'content/exercises/03-broadcast/send-once.js'), 'utf8');
   await page.getByRole('textbox', { name: 'Your code' }).press('ControlOrMeta+a');
   await page.keyboard.insertText(source);
   await page.getByRole('button', { name: 'Try to break my code' }).click();

@@ -15,7 +15,7 @@ databases:
   db: { time: 4ms }
 faults: [{ at: 1s, slow: db, times: 2, for: 1s }]
 `;
-const WRITE_LOAD = readFileSync(join(import.meta.dirname, '../../crates/system/problems/write-load.yaml'), 'utf8').split('system: |\n')[1];
+const WRITE_LOAD = readFileSync(join(import.meta.dirname, '../../content/problems/write-load.yaml'), 'utf8').split('system: |\n')[1];
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 

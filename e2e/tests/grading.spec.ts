@@ -7,9 +7,9 @@ import { expectAccessible } from '../pages/axe';
 import { Exchange } from '../pages/exchange';
 import { expect, holdRequests, test } from '../pages/fixtures';
 
-const read = (path: string) => readFileSync(join(import.meta.dirname, '../../crates', path), 'utf8');
+const read = (path: string) => readFileSync(join(import.meta.dirname, '../../content', path), 'utf8');
 // Without its variants, the puzzle has the same solution for every ID.
-const PUZZLE = read('lessons/content/puzzles/charge-her-twice.md').split('## Variants')[0];
+const PUZZLE = read('puzzles/charge-her-twice.md').split('## Variants')[0];
 const MOVES = ['pay', 'timeout Phone', 'deliver Phone->Bank Request', 'deliver Phone->Bank Request'];
 /** The result of `StudentId::lab_variant` for each ID. */
 const TAGS = { ana: 1659729450, bo: 4094508086 };
@@ -98,7 +98,7 @@ test('grading can be canceled and resumed, and a mark opens the run', async ({ p
 
 test('code earns partial credit, and a copy of the reference solution is flagged', async ({ page }) => {
   test.slow();
-  const code = (name: string) => ({ code: read(`lab/exercises/03-broadcast/${name}.js`).replaceAll('msg', 'request') });
+  const code = (name: string) => ({ code: read(`exercises/03-broadcast/${name}.js`).replaceAll('msg', 'request') });
   await page.goto('homework/grade/');
   await upload(page, {
     'ana.json': submission('ana', 'lab/broadcast', code('send-once')),
@@ -111,7 +111,7 @@ test('code earns partial credit, and a copy of the reference solution is flagged
 
 test('the starter’s stages earn nothing, and a mark shows the student’s code without touching drafts', async ({ page }) => {
   test.slow();
-  const starter = read('lab/exercises/04-exactly-once/exercise.md').split('## Starter code')[1].split(/```(?:js)?\n/)[1];
+  const starter = read('exercises/04-exactly-once/exercise.md').split('## Starter code')[1].split(/```(?:js)?\n/)[1];
   await page.goto('homework/grade/');
   await page.evaluate(() => localStorage.setItem('faultline.lab.work:exactly-once:', '{"draft":"// The teacher wrote this"}'));
   await upload(page, {

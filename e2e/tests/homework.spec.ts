@@ -6,11 +6,11 @@ import { expectAccessible } from '../pages/axe';
 import { Exchange } from '../pages/exchange';
 import { expect, test } from '../pages/fixtures';
 
-const read = (path: string) => readFileSync(join(import.meta.dirname, '../../crates', path), 'utf8');
-const ECHO = read('lab/exercises/01-echo/solution.js');
-const OWN_EXERCISE = read('lab/exercises/01-echo/exercise.md').replace('title: Echo', 'title: Parrot');
+const read = (path: string) => readFileSync(join(import.meta.dirname, '../../content', path), 'utf8');
+const ECHO = read('exercises/01-echo/solution.js');
+const OWN_EXERCISE = read('exercises/01-echo/exercise.md').replace('title: Echo', 'title: Parrot');
 // Without its variants, the puzzle has the same solution for every ID.
-const OWN_PUZZLE = read('lessons/content/puzzles/charge-her-twice.md').split('## Variants')[0].replace('title: Charge her twice', 'title: Pay again');
+const OWN_PUZZLE = read('puzzles/charge-her-twice.md').split('## Variants')[0].replace('title: Charge her twice', 'title: Pay again');
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const file = (name: string, text: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });

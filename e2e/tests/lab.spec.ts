@@ -8,7 +8,7 @@ import { findCli } from '../pages/cli';
 import { expect, test } from '../pages/fixtures';
 import { savedDraft } from '../pages/storage';
 
-const exerciseFile = (path: string) => readFileSync(join(import.meta.dirname, '../../crates/lab/exercises', path), 'utf8');
+const exerciseFile = (path: string) => readFileSync(join(import.meta.dirname, '../../content/exercises', path), 'utf8');
 
 /** A broadcast that never resends, so one lost message breaks it. */
 const FORGETFUL_BROADCAST = exerciseFile('03-broadcast/send-once.js');

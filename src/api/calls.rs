@@ -1,16 +1,16 @@
 //! Dispatches API calls and implements the simpler ones.
 
 use faultline_catalog as catalog;
-use faultline_lessons::player::Input;
 use faultline_model::{SortedMap, Time};
+use faultline_player::player::Input;
 use faultline_sim::{Run, Scenario, TreeJson};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
 use super::{ApiResult, Page, act, as_u32, export, get_property, measure, search, to_js};
-use crate::lab::{ask_for_consent, needs_consent};
 use crate::lesson;
-use crate::page_url::Theme;
+use crate::platform::lab::{ask_for_consent, needs_consent};
+use crate::platform::page_url::Theme;
 use crate::session::{Session, SessionError};
 use crate::ui::*;
 
@@ -171,7 +171,7 @@ async fn load(session: Session, argument: &JsValue) -> ApiResult {
         let ScenarioObject { protocol, nodes, params, seed } = options;
         let scenario =
             Scenario { protocol, lesson: None, nodes, seed, overrides: params.into_iter().collect() };
-        divert_code(&crate::worker::empty_run(scenario.clone()))?;
+        divert_code(&crate::platform::worker::empty_run(scenario.clone()))?;
         fetch_protocol(&scenario.protocol).await?;
         session.load(scenario).map_err(to_message)?;
     }
@@ -208,7 +208,7 @@ async fn protocols() -> ApiResult {
 fn parse_run(value: &JsValue) -> Result<Run, String> {
     if let Some(text) = value.as_string() {
         if text.trim_start().starts_with('{') {
-            return crate::exchange::run_from_json(&text);
+            return crate::platform::exchange::run_from_json(&text);
         }
         let text = text.rsplit_once("#s=").map_or(text.as_str(), |(_, run)| run);
         return faultline_sim::link::decode(text).map_err(|error| error.to_string());

@@ -3,7 +3,7 @@
 use wasm_bindgen::JsValue;
 
 use super::{ApiResult, to_js};
-use crate::exchange::{ExportFormat, export_text};
+use crate::platform::exchange::{ExportFormat, export_text};
 use crate::session::Session;
 use crate::ui::*;
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
 use super::{ApiResult, to_js};
-use crate::lab::needs_consent;
+use crate::platform::lab::needs_consent;
 use crate::ui::*;
 
 /// The argument of `measure`. `nodes`, `params` and `seed` mean the same as in `load`.

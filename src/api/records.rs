@@ -11,7 +11,7 @@ use serde::Serialize;
 use wasm_bindgen::JsValue;
 
 use super::{get_property, object, set_property, to_js};
-use crate::location::query_parameter;
+use crate::platform::location::query_parameter;
 use crate::session::{AnswerStatus, LessonStatus};
 use crate::ui::*;
 

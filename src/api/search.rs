@@ -9,10 +9,10 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
 use super::{ApiResult, as_u32, get_property, invoke_callback, js_error, to_js};
-use crate::checks::{BUDGETS, Budgets};
+use crate::platform::worker::{self, SearchEnd, SearchProgress};
 use crate::session::Session;
 use crate::ui::*;
-use crate::worker::{self, SearchEnd, SearchProgress};
+use crate::workbench::checks::{BUDGETS, Budgets};
 
 /// The result of a search.
 #[derive(Serialize)]

@@ -3,15 +3,15 @@
 
 use std::time::Duration;
 
-use faultline_lessons::Lesson;
-use faultline_lessons::player::{Input, Player};
-use faultline_lessons::task::Adviser;
+use faultline_course::Lesson;
+use faultline_player::player::{Input, Player};
+use faultline_player::task::Adviser;
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
 
 use super::player::LessonPlayer;
+use crate::ui::widgets::spawn_eager;
 use crate::ui::*;
-use crate::widgets::spawn_eager;
 
 /// The time after which the search yields to the page.
 const SLICE_MS: f64 = 8.0;

@@ -1,15 +1,15 @@
 //! The panes for a single puzzle that has been assigned as homework: the student's and the teacher's.
 
-use faultline_lessons::Lesson;
-use faultline_lessons::player::{Input, Player};
-use faultline_lessons::runner::{LessonRunner, Screen};
+use faultline_course::Lesson;
+use faultline_player::player::{Input, Player};
+use faultline_player::runner::{LessonRunner, Screen};
 
 use super::footer::Footer;
 use super::language_notice;
 use super::player::LessonPlayer;
 use super::prose::{blocks, line};
 use super::puzzle::puzzle_task;
-use crate::progress::ProgressStore;
+use crate::platform::progress::ProgressStore;
 use crate::session::use_session;
 use crate::ui::*;
 

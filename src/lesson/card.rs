@@ -1,14 +1,14 @@
 //! Multiple-choice questions with immediate feedback, and buttons that put a trial run on the stage.
 
-use faultline_lessons::player::{Input, describe_trial};
-use faultline_lessons::runner::TrialId;
-use faultline_lessons::{Choice, Inline, plain_text};
+use faultline_course::{Choice, Inline, plain_text};
+use faultline_player::player::{Input, describe_trial};
+use faultline_player::runner::TrialId;
 use leptos::ev::MouseEvent;
 
 use super::player::{LessonPlayer, StagedRun};
 use super::prose::{correction, line};
+use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
-use crate::widgets::hand_off_focus;
 
 /// A question that can be answered once, after which the correct and the chosen answer are marked and explained.
 #[component]

@@ -2,14 +2,14 @@
 
 mod figure;
 
-use faultline_lessons::player::Player;
-use faultline_lessons::runner::Phase;
-use faultline_lessons::{Chart, Statistic, XAxis};
+use faultline_course::{Chart, Statistic, XAxis};
 use faultline_model::{format, sort_by};
+use faultline_player::player::Player;
+use faultline_player::runner::Phase;
 use faultline_sim::Timeline;
 
 use super::player::LessonPlayer;
-use crate::plot::Scale;
+use crate::ui::plot::Scale;
 use crate::ui::*;
 
 /// The interval between redraws during playback, in seconds of screen time.

@@ -1,11 +1,12 @@
 //! The pane for a custom lesson. While an author edits it, the preview follows the edits and keeps its answers.
 
-use faultline_lessons::runner::Screen;
-use faultline_lessons::{Lesson, LessonPart, LessonProgress};
+use faultline_course::{Lesson, LessonPart};
+use faultline_player::LessonProgress;
+use faultline_player::runner::Screen;
 
 use super::player::LessonPlayer;
 use super::{Pane, fetch_code, waiting, worksheet};
-use crate::progress::ProgressStore;
+use crate::platform::progress::ProgressStore;
 use crate::session::{Session, SessionError, Severity, use_session};
 use crate::ui::*;
 
@@ -99,11 +100,11 @@ fn carry_over(old: &Lesson, new: &Lesson, mut progress: LessonProgress) -> Lesso
     let (old_step, new_step) =
         (|step: u32| old.steps.get(step as usize), |step: u32| new.steps.get(step as usize));
     progress.predictions.retain(|answer| {
-        let question = |step: Option<&faultline_lessons::Step>| step.map(|step| step.prediction.clone());
+        let question = |step: Option<&faultline_course::Step>| step.map(|step| step.prediction.clone());
         question(old_step(answer.step)) == question(new_step(answer.step))
     });
     progress.matchings.retain(|answer| {
-        let question = |step: Option<&faultline_lessons::Step>| step.map(|step| step.matching.clone());
+        let question = |step: Option<&faultline_course::Step>| step.map(|step| step.matching.clone());
         question(old_step(answer.step)) == question(new_step(answer.step))
     });
     progress.quiz.retain(|answer| {
@@ -120,7 +121,8 @@ fn carry_over(old: &Lesson, new: &Lesson, mut progress: LessonProgress) -> Lesso
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::{PredictionAnswer, content};
+    use faultline_course::content;
+    use faultline_player::PredictionAnswer;
 
     use super::*;
 

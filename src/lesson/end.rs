@@ -8,18 +8,18 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::player::closing_still;
-use faultline_lessons::{DefinedTerm, Inline, LearningPath, Lesson, LessonPart, Source};
+use faultline_course::{DefinedTerm, Inline, LearningPath, Lesson, LessonPart, Source};
 use faultline_model::Hue;
+use faultline_player::player::closing_still;
 use faultline_scene::{Face, Screen, Window, art};
 
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::review_card::ReviewCard;
-use crate::progress::ProgressStore;
+use crate::platform::progress::ProgressStore;
 use crate::session::{Feature, Session};
+use crate::ui::widgets::{LazyPane, PaneFuture};
 use crate::ui::*;
-use crate::widgets::{LazyPane, PaneFuture};
 
 /// The side of the drawing next to the takeaway, in pixels.
 const DRAWING_SIZE: u32 = 92;
@@ -45,7 +45,7 @@ pub fn fetch(player: LessonPlayer) -> PaneFuture {
 #[component]
 fn EndScreen(player: LessonPlayer) -> impl IntoView {
     let quiz_open = player.quiz_open;
-    crate::visit::keep("quiz", quiz_open);
+    crate::platform::visit::keep("quiz", quiz_open);
     let lesson = player.lesson();
     let takeaway = if lesson.takeaway.is_empty() { &lesson.summary } else { &lesson.takeaway };
     let (drawing, takeaway) = (main_drawing(&lesson, player.session()), takeaway.clone());

@@ -8,16 +8,16 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::ExperimentSummary;
-use faultline_lessons::runner::{LessonRunner, Phase, Screen};
+use faultline_course::ExperimentSummary;
 use faultline_model::format;
+use faultline_player::runner::{LessonRunner, Phase, Screen};
 
 use self::figure::{Figure, Measurements};
 use super::player::LessonPlayer;
+use crate::platform::worker::{self, ExperimentProgress, ExperimentRequest, WorkerTask};
 use crate::session::Session;
+use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
-use crate::widgets::{LazyPane, lazy};
-use crate::worker::{self, ExperimentProgress, ExperimentRequest, WorkerTask};
 
 chunk! {
     panels: fn show_experiments(player: LessonPlayer, open: Memo<bool>) -> LazyPane {

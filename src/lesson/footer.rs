@@ -1,12 +1,12 @@
 //! The footer of a step: the main button, and the aids for reaching a goal.
 
-use faultline_lessons::player::{Input, Player, PrimaryAction};
-use faultline_lessons::runner::{LessonRunner, Phase};
+use faultline_player::player::{Input, Player, PrimaryAction};
+use faultline_player::runner::{LessonRunner, Phase};
 
 use super::player::LessonPlayer;
 use crate::session::Feature;
+use crate::ui::widgets::{Icon, hand_off_focus};
 use crate::ui::*;
-use crate::widgets::{Icon, hand_off_focus};
 
 #[component]
 pub fn Footer(player: LessonPlayer) -> impl IntoView {

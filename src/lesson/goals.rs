@@ -1,15 +1,15 @@
 //! A step's goals, with their hints and feedback.
 
-use faultline_lessons::player::Input;
-use faultline_lessons::runner::Phase;
-use faultline_lessons::{Goal, plain_text};
+use faultline_course::{Goal, plain_text};
+use faultline_player::player::Input;
+use faultline_player::runner::Phase;
 
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::scroll::show_feedback;
 use crate::session::Feature;
+use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
-use crate::widgets::hand_off_focus;
 
 /// The goals and their revealed hints, followed by the state of the task or the feedback on a failed attempt.
 #[component]

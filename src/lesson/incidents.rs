@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use faultline_lessons::player::{Input, Player};
-use faultline_lessons::runner::Screen;
-use faultline_lessons::{Dial, Lesson};
+use faultline_course::{Dial, Lesson};
+use faultline_player::player::{Input, Player};
+use faultline_player::runner::Screen;
 
 use super::goals::AttemptFeedback;
 use super::player::LessonPlayer;
 use super::postmortem::{lesson_links, source_link};
 use super::prose::blocks;
 use super::{Pane, language_notice, load, render_pane};
-use crate::exchange::use_exchange;
-use crate::progress::ProgressStore;
+use crate::platform::exchange::use_exchange;
+use crate::platform::progress::ProgressStore;
 use crate::session::Session;
 use crate::ui::*;
 

@@ -1,10 +1,10 @@
 //! The knobs that a lesson lets the learner adjust. Changing one restarts the step's run.
 
 use faultline_catalog::{self as catalog, KnobInfo};
-use faultline_lessons::Setting;
-use faultline_lessons::player::Input;
-use faultline_lessons::runner::{LessonRunner, Phase, prepare_setup};
+use faultline_course::Setting;
 use faultline_model::KnobKind;
+use faultline_player::player::Input;
+use faultline_player::runner::{LessonRunner, Phase, prepare_setup};
 
 use super::player::LessonPlayer;
 use crate::ui::*;

@@ -5,12 +5,11 @@ use std::rc::Rc;
 use faultline_check::client_stats::ClientStats;
 use faultline_chunk::chunk;
 use faultline_model::format;
-
-use faultline_lessons::player::PlottedRun;
+use faultline_player::player::PlottedRun;
 
 use super::player::LessonPlayer;
+use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
-use crate::widgets::{LazyPane, lazy};
 
 /// The length of the slowest run's bar, as a percentage of the column.
 const SLOWEST_BAR_PERCENT: f64 = 30.0;

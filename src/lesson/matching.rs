@@ -3,16 +3,16 @@
 //! An effect can be dragged to the slot next to a cause. Dragging is optional: clicking an effect picks it up,
 //! and clicking a slot drops it. With a keyboard, the arrow keys choose the slot and Escape cancels.
 
-use faultline_lessons::runner::{Pairing, Phase, TrialId};
-use faultline_lessons::{Matching, plain_text};
+use faultline_course::{Matching, plain_text};
+use faultline_player::runner::{Pairing, Phase, TrialId};
 use leptos::ev::{KeyboardEvent, MouseEvent, PointerEvent};
 use wasm_bindgen::JsCast;
 
 use super::card::TrialButton;
 use super::player::LessonPlayer;
 use super::prose::line;
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The distance that a pointer must move to start a drag.
 const DRAG_THRESHOLD_PX: f64 = 6.0;
@@ -60,7 +60,7 @@ pub fn Match(player: LessonPlayer, matching: Matching, phase: Memo<Phase>) -> im
         just_dragged: StoredValue::new(false),
     };
     player.pairing.set(Pairing::new(matching.pairs.len()));
-    crate::visit::keep("pairing", player.pairing);
+    crate::platform::visit::keep("pairing", player.pairing);
     let submitted = Memo::new(move |_| player.with(|runner| runner.matching_answer().cloned()));
     let question = matching.question.clone();
     let matching = StoredValue::new(matching);

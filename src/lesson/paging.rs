@@ -1,7 +1,7 @@
 //! Page Down and Page Up in an embedded lesson that isn't being presented.
 
-use faultline_lessons::player::{Input, PrimaryAction};
-use faultline_lessons::runner::{LessonRunner, Screen};
+use faultline_player::player::{Input, PrimaryAction};
+use faultline_player::runner::{LessonRunner, Screen};
 
 use super::player::LessonPlayer;
 use crate::session::StepDirection;

@@ -1,6 +1,6 @@
 //! A lesson's workbench panels: one node's state, the event log, clocks, reachability and code.
 
-use faultline_lessons::{CodeLine, Panel};
+use faultline_course::{CodeLine, Panel};
 use faultline_model::{NodeId, format};
 use faultline_sim::{NodeView, OutlineRow, Status};
 

@@ -1,11 +1,11 @@
 //! The learner's place in a lesson, to which the app returns after a crash, or a reload during a task.
 
-use faultline_lessons::LessonProgress;
-use faultline_lessons::player::{Player, RunId};
-use faultline_lessons::runner::{LessonRunner, Phase, Screen};
+use faultline_player::LessonProgress;
+use faultline_player::player::{Player, RunId};
+use faultline_player::runner::{LessonRunner, Phase, Screen};
 use serde::{Deserialize, Serialize};
 
-use crate::visit::{self, Start};
+use crate::platform::visit::{self, Start};
 
 const KEY: &str = "lesson";
 

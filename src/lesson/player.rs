@@ -4,10 +4,10 @@
 use std::sync::Arc;
 
 use faultline_chunk::chunk;
+use faultline_course::{Lesson, LessonPart, Settings};
 use faultline_i18n::tr;
-use faultline_lessons::player::{Command, Input, Player, PlottedRun, PrimaryAction, RunId, Transport};
-use faultline_lessons::runner::{LessonRunner, Pairing, Screen, TrialId, prepare_setup};
-use faultline_lessons::{Lesson, LessonPart, Settings};
+use faultline_player::player::{Command, Input, Player, PlottedRun, PrimaryAction, RunId, Transport};
+use faultline_player::runner::{LessonRunner, Pairing, Screen, TrialId, prepare_setup};
 use faultline_scene as scene;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
@@ -16,12 +16,12 @@ use super::place::Place;
 use super::scroll::{begin_reading, show_answers, show_feedback, show_verdict};
 use super::status::{stage_config, status};
 use super::{end, fetch_code};
-use crate::exchange::use_exchange;
-use crate::progress::{ProgressStore, today};
+use crate::platform::exchange::use_exchange;
+use crate::platform::progress::{ProgressStore, today};
+use crate::platform::visit::{self, Start};
 use crate::session::{Feature, Flow, LessonStatus, Remark, Session, Severity, Speed, Target};
+use crate::ui::widgets::{focus_on, is_focus_lost, spawn_eager, when_fetched};
 use crate::ui::*;
-use crate::visit::{self, Start};
-use crate::widgets::{focus_on, is_focus_lost, spawn_eager, when_fetched};
 
 /// The delay before a verdict is announced, which lets the narration and the new focus be spoken first.
 const VERDICT_DELAY_MS: u32 = 700;

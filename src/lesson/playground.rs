@@ -1,14 +1,14 @@
 //! The text beside a playground: its dares and its controls.
 
-use faultline_lessons::player::{Input, Player};
-use faultline_lessons::{Control, Goal, plain_text};
+use faultline_course::{Control, Goal, plain_text};
+use faultline_player::player::{Input, Player};
 
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::step::ticks;
 use crate::session::Feature;
+use crate::ui::widgets::{hand_off_focus, reveal};
 use crate::ui::*;
-use crate::widgets::{hand_off_focus, reveal};
 
 /// The most values that a control shows side by side. With more, it's a slider.
 const MAX_SEGMENTS: usize = 3;

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::{Inline, Lesson, Source, find_lesson};
+use faultline_course::{Inline, Lesson, Source, find_lesson};
 
 use super::player::LessonPlayer;
 use super::prose::line;
+use crate::ui::widgets::{LazyPane, focus_on};
 use crate::ui::*;
-use crate::widgets::{LazyPane, focus_on};
 
 chunk! { incidents: pub fn show(player: LessonPlayer) -> LazyPane { Rc::new(move || postmortem(&player.lesson())) } }
 

@@ -1,10 +1,10 @@
 //! Renders a lesson's prose and its defined terms.
 
-use faultline_lessons::{Block, Inline};
+use faultline_course::{Block, Inline};
 use leptos::ev::KeyboardEvent;
 
+use crate::ui::widgets::reveal;
 use crate::ui::*;
-use crate::widgets::reveal;
 
 /// Renders paragraphs and lists.
 pub fn blocks(blocks: &[Block]) -> View {

@@ -3,23 +3,23 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::player::{Input, Player, RunId, move_keys};
-use faultline_lessons::runner::LessonRunner;
-use faultline_lessons::task::Referee;
-use faultline_lessons::{Puzzle, PuzzleEntry, find_lesson};
+use faultline_course::{Puzzle, PuzzleEntry, find_lesson};
+use faultline_player::player::{Input, Player, RunId, move_keys};
+use faultline_player::runner::LessonRunner;
+use faultline_player::task::Referee;
 
 use super::goals::Goals;
 use super::player::LessonPlayer;
 use super::prose::blocks;
 use super::read_json;
 use super::step::Explanation;
-use crate::language;
-use crate::location::{is_puzzle_page, query_parameter};
-use crate::progress::ProgressStore;
+use crate::platform::language;
+use crate::platform::location::{is_puzzle_page, query_parameter};
+use crate::platform::progress::ProgressStore;
 use crate::session::Severity;
 use crate::shell::copy_to_clipboard;
+use crate::ui::widgets::{LazyPane, focus_on, hand_off_focus, spawn_eager};
 use crate::ui::*;
-use crate::widgets::{LazyPane, focus_on, hand_off_focus, spawn_eager};
 
 chunk! { puzzles: pub fn show_task(player: LessonPlayer) -> LazyPane { Rc::new(move || puzzle_task(player)) } }
 chunk! { puzzles: pub fn show_result(player: LessonPlayer) -> LazyPane { Rc::new(move || result(player)) } }

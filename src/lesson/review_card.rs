@@ -1,12 +1,13 @@
 //! Spaced review: a question that the learner missed in another lesson, to answer now or postpone.
 
-use faultline_lessons::{Review, ReviewQuestion, find_lesson};
+use faultline_course::find_lesson;
+use faultline_player::{Review, ReviewQuestion};
 
 use super::card::Choices;
 use super::player::LessonPlayer;
-use crate::progress::ProgressStore;
+use crate::platform::progress::ProgressStore;
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 #[derive(Clone)]
 enum State {

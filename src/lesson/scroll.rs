@@ -3,8 +3,8 @@
 use leptos::ev::MouseEvent;
 use wasm_bindgen::JsCast;
 
+use crate::ui::widgets::{focus_on, reveal, reveal_element};
 use crate::ui::*;
-use crate::widgets::{focus_on, reveal, reveal_element};
 
 /// Scrolls to the top of a new screen and focuses its heading.
 pub fn begin_reading() {

@@ -6,9 +6,9 @@ mod closing;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::player::{Beat, Input, Player, Presenter, PrimaryAction, Slide, SlideState, Turn};
-use faultline_lessons::runner::{LessonRunner, Phase};
-use faultline_lessons::{Dial, LessonPart, Prediction, Step, plain_text};
+use faultline_course::{Dial, LessonPart, Prediction, Step, plain_text};
+use faultline_player::player::{Beat, Input, Player, Presenter, PrimaryAction, Slide, SlideState, Turn};
+use faultline_player::runner::{LessonRunner, Phase};
 use leptos::ev::{KeyboardEvent, keydown};
 use leptos::html::Div;
 
@@ -20,11 +20,12 @@ use super::prose::{blocks, correction, line};
 use super::scroll::begin_reading;
 use super::step::{Caption, ChoiceFeedback, DialControl, Explanation, FollowUp, mount_chart};
 use super::{fetch_code, footer, language_notice};
-use crate::present::{Remote, fit_text};
+use crate::platform::visit;
 use crate::session::StepDirection;
+use crate::shell::keys;
+use crate::shell::present::{Remote, fit_text};
+use crate::ui::widgets::{LazyPane, PaneFuture};
 use crate::ui::*;
-use crate::widgets::{LazyPane, PaneFuture};
-use crate::{keys, visit};
 
 chunk! { present: fn show_slides(player: LessonPlayer) -> LazyPane { Rc::new(move || view! { <Slides player/> }) } }
 

@@ -1,8 +1,8 @@
 //! The stage configuration and the status that a lesson publishes to the session.
 
-use faultline_lessons::player::Player;
-use faultline_lessons::runner::{LessonRunner, Screen};
-use faultline_lessons::{Step, StepPane, plain_text};
+use faultline_course::{Step, StepPane, plain_text};
+use faultline_player::player::Player;
+use faultline_player::runner::{LessonRunner, Screen};
 
 use crate::session::{AnswerStatus, GoalStatus, LessonStatus, StageConfig};
 
@@ -28,7 +28,7 @@ pub fn stage_config(player: &Player) -> StageConfig {
 /// Returns the learner's status, for the header and the API.
 pub fn status(runner: &LessonRunner) -> LessonStatus {
     let (lesson, progress) = (runner.lesson(), runner.progress());
-    let describe = |answer: &faultline_lessons::PredictionAnswer| {
+    let describe = |answer: &faultline_player::PredictionAnswer| {
         let prediction = lesson.steps.get(answer.step as usize).and_then(|step| step.prediction.as_ref());
         let chosen = prediction.and_then(|prediction| prediction.options.get(answer.option as usize));
         AnswerStatus {

@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::player::{Input, Player, RunId};
-use faultline_lessons::runner::{LessonRunner, Phase, TrialId};
-use faultline_lessons::{
+use faultline_course::{
     Block, Chart, Choice, Contrast, Control, Dial, Goal, Matching, Prediction, Step, plain_text,
 };
+use faultline_player::player::{Input, Player, RunId};
+use faultline_player::runner::{LessonRunner, Phase, TrialId};
 
 use super::card::{Belief, TrialButton};
 use super::chart::LiveChart;
@@ -20,8 +20,8 @@ use super::playground::PlaygroundPane;
 use super::prose::{blocks, correction, line};
 use super::scroll::{focus_primary_button, show_feedback};
 use crate::session::Feature;
+use crate::ui::widgets::{LazyPane, lazy, reveal};
 use crate::ui::*;
-use crate::widgets::{LazyPane, lazy, reveal};
 
 chunk! {
     panes: fn show_details(player: LessonPlayer, contrast: Option<Contrast>) -> LazyPane {

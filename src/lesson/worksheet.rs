@@ -4,20 +4,21 @@
 //! Until this code has loaded, `scripts/worksheet.js` prints a copy that the build rendered with it.
 
 use faultline_chunk::chunk;
-use faultline_lessons::player::still_staging;
-use faultline_lessons::runner::{self, PreparedRun};
-use faultline_lessons::{Dial, Lesson, LessonPart, Matching, Settings, Step};
+use faultline_course::{Dial, Lesson, LessonPart, Matching, Settings, Step};
+use faultline_player::player::still_staging;
+use faultline_player::runner;
+use faultline_player::runner::PreparedRun;
 use faultline_scene::{Density, Screen};
 use leptos::ev::Custom;
 
 use super::fetch_code;
 use super::player::LessonPlayer;
 use super::prose::{blocks, line};
-use crate::history::load_order;
-use crate::prerender;
+use crate::platform::prerender;
 use crate::session::Session;
+use crate::ui::widgets::LazyPane;
 use crate::ui::*;
-use crate::widgets::LazyPane;
+use crate::workbench::history::load_order;
 
 /// The size in pixels that a question's picture is laid out for. It's scaled to the width of the page, and two
 /// steps fit on a page.
@@ -153,7 +154,7 @@ fn choices(question: View, options: impl Iterator<Item = View>) -> View {
 /// Renders a matching exercise as two columns, to be connected with lines.
 fn pairs(matching: &Matching) -> View {
     let effects = matching.effect_order();
-    let row = |(pair, effect): (&faultline_lessons::Pair, usize)| {
+    let row = |(pair, effect): (&faultline_course::Pair, usize)| {
         let effect = matching.pairs.get(effect).map(|pair| line(&pair.effect));
         view! { <li><span>{line(&pair.cause)}</span><span>{effect}</span></li> }
     };

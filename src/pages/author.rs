@@ -7,7 +7,7 @@ mod preview;
 mod reference;
 mod sheets;
 
-use faultline_lessons::Lesson;
+use faultline_course::Lesson;
 use gloo_timers::callback::Timeout;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{ClipboardEvent, DataTransfer, DragEvent, File};
@@ -17,13 +17,13 @@ use self::preview::Preview;
 use self::reference::{Names, Reference};
 use self::sheets::Sheet;
 use super::custom::{LessonCompiler, fetch_text};
-use crate::draft::{Draft, WorkKey};
-use crate::exchange::{download, text_blob};
-use crate::page_url::PageUrl;
+use crate::platform::draft::{Draft, WorkKey};
+use crate::platform::exchange::{download, text_blob};
+use crate::platform::page_url::PageUrl;
+use crate::platform::worker::{LessonPurpose, LessonResponse};
+use crate::ui::widgets::editor::{CodeEditor, Editor, Language};
+use crate::ui::widgets::{FileButton, Tabs, ThemeButton, focus_on};
 use crate::ui::*;
-use crate::widgets::editor::{CodeEditor, Editor, Language};
-use crate::widgets::{FileButton, Tabs, ThemeButton, focus_on};
-use crate::worker::{LessonPurpose, LessonResponse};
 
 /// Delay between the last keystroke and recompiling.
 const DEBOUNCE_MS: u32 = 400;
@@ -210,7 +210,7 @@ impl AuthorState {
         leptos::task::spawn_local(async move {
             let parse = |text: String| {
                 let json = js_sys::JSON::parse(&text).unwrap_or_default();
-                crate::json::from_value(&json).ok_or_else(|| tr!("the file is damaged").to_owned())
+                crate::platform::json::from_value(&json).ok_or_else(|| tr!("the file is damaged").to_owned())
             };
             match fetch_text(FORMAT_URL).await.and_then(parse) {
                 Ok(format) => names.format.set(format),

@@ -20,9 +20,9 @@ use leptos::ev;
 use wasm_bindgen::JsCast;
 
 use self::state::{Page, Panel};
-use crate::page_url::PageUrl;
+use crate::platform::page_url::PageUrl;
+use crate::ui::widgets::{Icon, Tabs, ThemeButton, tab_id};
 use crate::ui::*;
-use crate::widgets::{Icon, Tabs, ThemeButton, tab_id};
 
 /// Renders the editor.
 #[component]

@@ -7,26 +7,26 @@ use std::rc::Rc;
 
 use faultline_catalog as catalog;
 use faultline_chunk::chunk;
-use faultline_lessons::find_lesson;
-use faultline_lessons::runner::Screen;
+use faultline_course::find_lesson;
+use faultline_player::runner::Screen;
+use height::EmbedContent;
 use leptos::ev::WheelEvent;
 use leptos::html::Div;
 
 use super::lab;
 use super::sandbox::{self, Sandbox};
-use crate::history::StageOrHistory;
-use crate::lab::EMBED_SLUG;
 use crate::lesson::{EmbeddedLessonPane, LessonStage};
-use crate::page_url::{Controls, EmbedView, PageUrl};
-use crate::progress::ProgressStore;
+use crate::platform::lab::EMBED_SLUG;
+use crate::platform::page_url::{Controls, EmbedView, PageUrl};
+use crate::platform::progress::ProgressStore;
 use crate::session::{Feature, Session, Severity};
-use crate::shell::CompactTransport;
-use crate::spacetime::load_diagram;
-use crate::transport::Transport;
+use crate::shell::{CompactTransport, keys, present};
+use crate::ui::widgets::{LazyPane, LiveRegion, PaneFuture, lazy, lazy_from};
 use crate::ui::*;
-use crate::widgets::{LazyPane, LiveRegion, PaneFuture, lazy, lazy_from};
-use crate::{api, keys, present, shell};
-use height::EmbedContent;
+use crate::workbench::history::StageOrHistory;
+use crate::workbench::spacetime::load_diagram;
+use crate::workbench::transport::Transport;
+use crate::{api, shell};
 
 /// The path prefix of sandbox embeds.
 const SANDBOX_PREFIX: &str = "free/";

@@ -7,20 +7,18 @@ mod progress_controls;
 mod resume;
 mod search;
 
-use faultline_lessons::{
-    Chapter, LearningPath, LessonEntry, Progress, Query, SITE_LINKS, all_lessons, chapters,
-};
-
-use crate::exchange::{Exchange, ExchangeStatusBar};
-use crate::language;
-use crate::page_url::PageKind;
-use crate::prerender;
-use crate::progress::ProgressStore;
-use crate::ui::*;
-use crate::widgets::ThemeButton;
+use faultline_course::{Chapter, LearningPath, LessonEntry, Query, SITE_LINKS, all_lessons, chapters};
+use faultline_player::Progress;
 use hero::LiveDemo;
 use progress_controls::ProgressControls;
 use search::Search;
+
+use crate::platform::exchange::{Exchange, ExchangeStatusBar};
+use crate::platform::page_url::PageKind;
+use crate::platform::progress::ProgressStore;
+use crate::platform::{language, prerender};
+use crate::ui::widgets::ThemeButton;
+use crate::ui::*;
 
 /// Renders the home page.
 #[component]

@@ -18,11 +18,11 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File, FileList};
 
-use crate::exchange::{download, on_drop_or_paste, text_blob};
-use crate::location::query_parameter;
-use crate::page_url::{PageKind, PageUrl};
+use crate::platform::exchange::{download, on_drop_or_paste, text_blob};
+use crate::platform::location::query_parameter;
+use crate::platform::page_url::{PageKind, PageUrl};
+use crate::ui::widgets::SiteHeader;
 use crate::ui::*;
-use crate::widgets::SiteHeader;
 
 /// Renders `homework/` or one of the pages below it.
 #[component]

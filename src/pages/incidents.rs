@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use faultline_catalog as catalog;
-use faultline_lessons::find_lesson;
+use faultline_course::find_lesson;
 
 use crate::api;
 use crate::lesson::IncidentPane;
-use crate::page_url::PageUrl;
+use crate::platform::page_url::PageUrl;
 use crate::session::Pane;
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;

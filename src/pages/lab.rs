@@ -17,19 +17,18 @@ mod workspace;
 
 use std::rc::Rc;
 
+pub use consent::embedded;
 use faultline_lab::exercise::{self, BLANK, Exercise};
 use faultline_sim::Run;
 
 use self::workspace::Workspace;
 use crate::api;
-use crate::lab::{EMBED_SLUG, custom_exercise, needs_consent};
-use crate::page_url::{PageKind, PageUrl};
+use crate::platform::lab::{EMBED_SLUG, custom_exercise, needs_consent};
+use crate::platform::page_url::{PageKind, PageUrl};
 use crate::session::Pane;
 use crate::shell::{self, Heading, Player};
+use crate::ui::widgets::LazyPane;
 use crate::ui::*;
-use crate::widgets::LazyPane;
-
-pub use consent::embedded;
 
 /// The last part of the address at which a teacher's exercise file opens.
 const CUSTOM: &str = "custom";

@@ -7,23 +7,24 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
-use faultline_lessons::player::Input;
-use faultline_lessons::runner::prepare_setup;
-use faultline_lessons::{Lesson, LessonPart, Settings, Step, sandbox};
+use faultline_course::{Lesson, LessonPart, Settings, Step};
+use faultline_player::player::Input;
+use faultline_player::runner::prepare_setup;
+use faultline_player::sandbox;
 use faultline_sim::Scenario;
-
-use crate::api;
-use crate::exchange::{Exchange, use_exchange};
-use crate::lesson::{self, LessonPlayer};
-use crate::page_url::PageUrl;
-use crate::progress::ProgressStore;
-use crate::session::{Pane, Session, SessionError, Severity};
-use crate::shell::{self, Heading, Player};
-use crate::ui::*;
-use crate::visit::{self, Start};
-use crate::widgets::{LazyPane, PaneFuture, lazy_from};
 use knobs::Knobs;
 use saved_run::SavedRun;
+
+use crate::api;
+use crate::lesson::{self, LessonPlayer};
+use crate::platform::exchange::{Exchange, use_exchange};
+use crate::platform::page_url::PageUrl;
+use crate::platform::progress::ProgressStore;
+use crate::platform::visit::{self, Start};
+use crate::session::{Pane, Session, SessionError, Severity};
+use crate::shell::{self, Heading, Player};
+use crate::ui::widgets::{LazyPane, PaneFuture, lazy_from};
+use crate::ui::*;
 
 /// The key under which the state of the Details button survives a reload.
 const DETAILS_KEY: &str = "details";

@@ -8,21 +8,20 @@ mod open;
 mod spans;
 mod test_run;
 
-pub use self::examples::SPANS as EXAMPLE_SPANS;
-
 use std::rc::Rc;
 
 use faultline_check::history::Options;
 use faultline_trace::{EventRef, LogFile, TestRun, Trace};
+use history::HistoryResult;
 use wasm_bindgen::JsCast;
 
-use crate::checks::{Evidence, use_evidence};
-use crate::exchange::{Exchange, ExchangeStatus, on_drop_or_paste};
-use crate::page_url::PageUrl;
+pub use self::examples::SPANS as EXAMPLE_SPANS;
+use crate::platform::exchange::{Exchange, ExchangeStatus, on_drop_or_paste};
+use crate::platform::page_url::PageUrl;
 use crate::session::Session;
+use crate::ui::widgets::{FileButton, LiveRegion, ThemeButton};
 use crate::ui::*;
-use crate::widgets::{FileButton, LiveRegion, ThemeButton};
-use history::HistoryResult;
+use crate::workbench::checks::{Evidence, use_evidence};
 
 /// The contents of the page's main area.
 #[derive(Clone, Debug, PartialEq)]

@@ -5,8 +5,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::platform::visit;
 use crate::ui::*;
-use crate::visit;
 
 /// The number of replaced drafts that are kept for each piece of work.
 const MAX_EARLIER_DRAFTS: usize = 8;
@@ -235,7 +235,7 @@ impl Draft {
                 <div class="notice" role="status">
                     <p>{tr!("Another tab saved a different version, and both are kept.")}" "{advice}</p>
                     <button type="button" class="btn square quiet" aria-label=tr!("Dismiss this message")
-                        on:click=move |_| self.has_conflict.set(false)>{crate::widgets::Icon::Close.view()}</button>
+                        on:click=move |_| self.has_conflict.set(false)>{widgets::Icon::Close.view()}</button>
                 </div>
             </Show>
             <Show when=move || !self.is_saved()>

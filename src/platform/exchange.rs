@@ -23,13 +23,8 @@ mod video;
 
 use std::rc::Rc;
 
-use faultline_lessons::runner::Screen;
+use faultline_player::runner::Screen;
 use faultline_sim::Timeline;
-
-use crate::page_url::PageKind;
-use crate::session::Session;
-use crate::ui::*;
-
 pub use formats::{ExportFormat, export_text};
 pub use handout::{FORMATS as HANDOUT_FORMATS, HandoutControls};
 pub use image::capture_image;
@@ -37,6 +32,10 @@ pub use json::run_from_json;
 pub use save::{download, file_name, text_blob};
 pub use share::Share;
 pub use status::{ExchangeStatusBar, on_drop_or_paste};
+
+use crate::platform::page_url::PageKind;
+use crate::session::Session;
+use crate::ui::*;
 
 /// The contents of the status bar.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,16 +1,15 @@
 //! The parts of the code lab that other pages use: consent, saved work, and the links to and from exercises.
 //!
-//! The lab's own pages are in `pages::lab`, and [`crate::worker::LabWorker`] judges solutions.
+//! The lab's own pages are in `pages::lab`, and [`crate::platform::worker::LabWorker`] judges solutions.
 
 mod consent;
 mod storage;
 
-use faultline_lessons::Href;
-
-use crate::location::query_parameter;
-
 pub use consent::{EMBED_SLUG, ask_for_consent, forward_linked_run, needs_consent};
+use faultline_course::Href;
 pub use storage::{custom_exercise, store_assigned_exercise, store_custom_exercise};
+
+use crate::platform::location::query_parameter;
 
 /// Lessons and their exercises, by slug. This repeats the exercise files, so that a lesson needn't download them.
 const LESSON_EXERCISES: [(&str, &str); 12] = [

@@ -1,4 +1,4 @@
-//! Reads the page's ID and single query parameters. [`crate::page_url`] parses the ones that all pages share.
+//! Reads the page's ID and single query parameters. [`crate::platform::page_url`] parses the ones that all pages share.
 
 use crate::ui::*;
 

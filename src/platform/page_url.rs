@@ -3,15 +3,15 @@
 //! Parsing never fails. An invalid value produces a warning and leaves the default in place.
 
 use faultline_chunk::chunk;
-use faultline_lessons::Arrangement;
-use faultline_lessons::runner::Screen;
+use faultline_course::Arrangement;
 use faultline_model::Time;
+use faultline_player::runner::Screen;
 use faultline_sim::{Run, link};
 
-use crate::location::{page_id, percent_decode, raw_parameter};
+use crate::platform::location::{page_id, percent_decode, raw_parameter};
+use crate::platform::{lab, language};
 use crate::session::{Feature, Restrictions, RunPosition, Session, Severity, Speed, StartupOptions};
 use crate::ui::*;
-use crate::{lab, language};
 
 /// The kind of page, read from the document's `data-page` attribute.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,7 +3,8 @@
 //! If storage is full or blocked, progress is kept in memory for the lifetime of the page and the learner
 //! sees a warning.
 
-use faultline_lessons::{LessonProgress, PROGRESS_VERSION, Progress, Review, find_lesson};
+use faultline_course::find_lesson;
+use faultline_player::{LessonProgress, PROGRESS_VERSION, Progress, Review};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 
@@ -202,7 +203,7 @@ pub fn from_json(text: &str) -> Result<Progress, ProgressError> {
     if version_of(&value).is_some_and(|version| version > f64::from(PROGRESS_VERSION)) {
         return Err(ProgressError::NewerVersion);
     }
-    crate::json::from_value(&value).ok_or(ProgressError::Invalid)
+    crate::platform::json::from_value(&value).ok_or(ProgressError::Invalid)
 }
 
 /// Serializes progress as JSON. Returns `None` if serialization fails.

@@ -57,7 +57,7 @@ fn set(key: &str, value: &JsValue) {
 
 /// Returns the value that was saved before the page was reloaded or restarted. Later calls return `None`.
 pub fn take<T: DeserializeOwned>(key: &str) -> Option<T> {
-    crate::json::from_value(&take_value(key)?)
+    crate::platform::json::from_value(&take_value(key)?)
 }
 
 fn take_value(key: &str) -> Option<JsValue> {

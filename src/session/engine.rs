@@ -1,8 +1,8 @@
 //! The non-reactive state of a session.
 
-use faultline_lessons::Labels;
-use faultline_lessons::player::Input;
+use faultline_course::Labels;
 use faultline_model::Time;
+use faultline_player::player::Input;
 use faultline_sim::{AnyWorld, EventKind, Timeline, WorldView};
 
 use super::{Flow, LostMessage, StartupOptions, progress};

@@ -2,9 +2,9 @@
 
 use std::cell::Cell;
 
-use faultline_lessons::pacing::Playhead;
-use faultline_lessons::player::Input;
 use faultline_model::MsgId;
+use faultline_player::pacing::Playhead;
+use faultline_player::player::Input;
 
 use crate::session::{Session, Speed, use_session};
 use crate::ui::*;

@@ -1,7 +1,7 @@
 //! The stage configuration and status that a lesson publishes to the session.
 
-use faultline_lessons::runner::Screen;
-use faultline_lessons::{Labels, Verb};
+use faultline_course::{Labels, Verb};
+use faultline_player::runner::Screen;
 use serde::Serialize;
 
 /// A lesson's configuration of the stage. The default allows every fault.

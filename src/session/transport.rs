@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use faultline_lessons::pacing::{Advance, Pacing, format_approximate};
-use faultline_lessons::player::Input;
 use faultline_model::{Duration, MsgId, Time};
+use faultline_player::pacing::{Advance, Pacing, format_approximate};
+use faultline_player::player::Input;
 use faultline_scene::{Gesture, Handle};
 use faultline_sim::{InFlightMessage, NodeView, Timeline, WorldView};
 

@@ -1,18 +1,18 @@
 //! The Embed sheet: options, the generated embed code and a live preview.
 
-use faultline_lessons::runner::Screen;
+use faultline_player::runner::Screen;
 use faultline_sim::link;
 use leptos::ev::FocusEvent;
 
 use super::Heading;
 use super::sheets::copy_to_clipboard;
 use super::snippet::{Snippet, SnippetFormat};
-use crate::exchange::HandoutControls;
-use crate::page_url::Theme;
+use crate::platform::exchange::HandoutControls;
+use crate::platform::page_url::Theme;
+use crate::platform::{lab, language};
 use crate::session::{Feature, use_session};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
-use crate::{lab, language};
 
 /// The starting point of an embed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -226,7 +226,7 @@ fn Preview(snippet: Memo<Snippet>) -> impl IntoView {
         let snippet = snippet.get();
         view! {
             <iframe
-                src=snippet.url() title=tr!("Preview: {title}", title = snippet.title) name=crate::progress::PREVIEW_FRAME_NAME
+                src=snippet.url() title=tr!("Preview: {title}", title = snippet.title) name=crate::platform::progress::PREVIEW_FRAME_NAME
                 width="100%" height=snippet.height() style=snippet.style()
             ></iframe>
         }

@@ -4,10 +4,10 @@
 use leptos::ev::{KeyboardEvent, keydown};
 use wasm_bindgen::JsCast;
 
-use crate::faults::{keep_focus_on_stage, parse_target_id, shortcut_action};
 use crate::session::{Feature, Session, StepDirection, Target, use_session};
+use crate::stage::faults::{keep_focus_on_stage, parse_target_id, shortcut_action};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The shortcuts and their untranslated descriptions, for the help dialog.
 pub const SHORTCUTS: [(&[&str], &str); 18] = [

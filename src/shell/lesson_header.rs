@@ -7,11 +7,11 @@ use faultline_chunk::chunk;
 
 use super::Heading;
 use super::sheets::Sheet;
-use crate::language::translate_in_context;
-use crate::location::collection;
+use crate::platform::language::translate_in_context;
+use crate::platform::location::collection;
 use crate::session::{StepDirection, use_session};
+use crate::ui::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
 
 /// The local storage key for the state of the Details toggle.
 const DETAILS_KEY: &str = "faultline.details";

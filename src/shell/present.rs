@@ -10,7 +10,7 @@ mod qr;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::runner::Screen;
+use faultline_player::runner::Screen;
 use faultline_scene::Window;
 use js_sys::{Function, Promise, Reflect};
 use leptos::ev::{KeyboardEvent, keydown, resize};
@@ -19,11 +19,11 @@ use wasm_bindgen_futures::JsFuture;
 
 pub use self::fit::fit_text;
 pub use self::qr::{QrCode, audience_link};
-use crate::keys;
-use crate::page_url::Theme;
+use crate::platform::page_url::Theme;
 use crate::session::{Session, StepDirection, use_session};
+use crate::shell::keys;
+use crate::ui::widgets::{Icon, LazyPane, lazy, use_theme};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, lazy, use_theme};
 
 /// The path of the full-screen icon, on a 16×16 grid.
 const FULL_SCREEN_ICON: &str =

@@ -8,14 +8,14 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::Heading;
 use super::embedding::Embedding;
-use crate::exchange::Share;
-use crate::keys::SHORTCUTS;
-use crate::lab::needs_consent;
-use crate::language::translate_in_context;
-use crate::page_url::share_link;
+use crate::platform::exchange::Share;
+use crate::platform::lab::needs_consent;
+use crate::platform::language::translate_in_context;
+use crate::platform::page_url::share_link;
 use crate::session::{Session, use_session};
+use crate::shell::keys::SHORTCUTS;
+use crate::ui::widgets::{Icon, LazyPane, focus_on, is_focus_lost};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, focus_on, is_focus_lost};
 
 /// A panel below the header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

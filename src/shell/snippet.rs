@@ -1,9 +1,9 @@
 //! Generates the code that embeds a lesson, its stage or a sandbox in another page.
 
-use faultline_lessons::runner::Screen;
 use faultline_model::text::escape;
+use faultline_player::runner::Screen;
 
-use crate::page_url::Theme;
+use crate::platform::page_url::Theme;
 use crate::session::Feature;
 
 /// The settings of an embed.

@@ -1,9 +1,9 @@
 //! The compact playback controls below the stage in a lesson.
 
 use crate::session::use_session;
-use crate::transport::Rail;
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
+use crate::workbench::transport::Rail;
 
 /// The replay, play and step buttons, and the timeline.
 #[component]

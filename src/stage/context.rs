@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use faultline_lessons::player::Input;
 use faultline_model::NodeId;
+use faultline_player::player::Input;
 use faultline_scene::{
     Arrangement, Casting, Clocks, Density, Gesture, Layout, Point, Rect, Requirements, Scene, Screen, Tone,
     describe, plan, plan_comparison,
@@ -15,10 +15,10 @@ use leptos::html::Div;
 use super::renderer::{Renderer, set};
 use super::view_tool::saved_arrangement;
 use super::viewport::Viewport;
-use crate::checks::{Evidence, use_evidence};
-use crate::faults::{MenuAnchor, has_actions};
 use crate::session::{LostMessage, Session, Snapshot, Target, use_session};
+use crate::stage::faults::{MenuAnchor, has_actions};
 use crate::ui::*;
+use crate::workbench::checks::{Evidence, use_evidence};
 
 /// The smallest size that a scene is laid out for, in pixels. A smaller stage scales it down.
 const MIN_SIZE: (f64, f64) = (280.0, 200.0);

@@ -5,10 +5,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
 
 use super::context::StageContext;
-use crate::faults::{parse_target_id, target_id};
 use crate::session::Target;
+use crate::stage::faults::{parse_target_id, target_id};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The stage's buttons in arrow-key order.
 const BUTTONS: [&str; 4] = ["[id^=node-]", "[id^=msg-]", "[id^=handle-]", "[id^=link-]"];

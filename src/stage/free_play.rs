@@ -1,9 +1,9 @@
 //! Handles for a run that no lesson is in charge of, as on the home page and in the code lab.
 
-use faultline_lessons::player::Input;
-use faultline_lessons::task::{OpenMove, Spent, only_split};
-use faultline_lessons::{Fault, Rules, Setting};
+use faultline_course::moves::{OpenMove, Spent, only_split};
+use faultline_course::{Fault, Rules, Setting};
 use faultline_model::NodeId;
+use faultline_player::player::Input;
 use faultline_scene::{Gesture, Handle, Key, Overlay, Target};
 use faultline_sim::Timeline;
 

@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use faultline_lessons::player::Input;
-use faultline_lessons::task::OpenMove;
+use faultline_course::moves::OpenMove;
 use faultline_model::{MsgId, NodeId};
+use faultline_player::player::Input;
 use faultline_scene::{self as scene, Key, Point, Rect};
 use leptos::ev::{self, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use wasm_bindgen::JsCast;

@@ -2,9 +2,9 @@
 
 use std::hash::{Hash, Hasher};
 
-use faultline_lessons::player::Input;
-use faultline_lessons::task::OpenMove;
+use faultline_course::moves::OpenMove;
 use faultline_model::StableHasher;
+use faultline_player::player::Input;
 use faultline_scene::{Gesture, Handle, Point};
 use leptos::ev::KeyboardEvent;
 use wasm_bindgen::JsCast;

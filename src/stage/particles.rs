@@ -10,10 +10,10 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, ImageData};
 
 use super::context::StageContext;
 use super::viewport::Viewport;
-use crate::faults::target_id;
 use crate::session::Target;
+use crate::stage::faults::target_id;
+use crate::ui::widgets::{hue_attr, use_theme};
 use crate::ui::*;
-use crate::widgets::{hue_attr, use_theme};
 
 const DOT_RADIUS_PX: f64 = 4.5;
 /// The most particles that are drawn as circles. A canvas call for each of thousands would take most of a frame, so

@@ -4,19 +4,18 @@ mod groups;
 mod line;
 mod list;
 
-use faultline_lessons::player::Input;
 use faultline_model::NodeId;
+use faultline_player::player::Input;
 use faultline_scene::{Gesture, Point, Rect};
 use faultline_sim::Action;
+pub use line::extend;
+pub use list::PartitionTool;
 
 use self::groups::{divide, format_groups, grouping};
 use super::context::StageContext;
 use super::handles;
 use crate::session::Severity;
 use crate::ui::*;
-
-pub use line::extend;
-pub use list::PartitionTool;
 
 /// The maximum number of names per group in the sketch's label.
 const MAX_LABEL_NAMES: usize = 6;

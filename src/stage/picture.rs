@@ -16,11 +16,11 @@ use super::partition::Sketch;
 use super::renderer::{Motion, TINY_CARD_PX, set};
 use super::ring::can_move;
 use super::viewport::Viewport;
-use crate::checks::use_evidence;
-use crate::faults::{parse_target_id, target_id};
 use crate::session::Target;
+use crate::stage::faults::{parse_target_id, target_id};
+use crate::ui::widgets::{LazyPane, deferred, focus_on, is_focus_lost};
 use crate::ui::*;
-use crate::widgets::{LazyPane, deferred, focus_on, is_focus_lost};
+use crate::workbench::checks::use_evidence;
 
 chunk! { extras: fn load_overlays(stage: StageContext) -> LazyPane { Rc::new(move || view! { <NameTag stage/><Sketch stage/> }) } }
 chunk! { figures: fn load_buttons(stage: StageContext) -> LazyPane { Rc::new(move || view! { <ParticleButtons stage/> }) } }

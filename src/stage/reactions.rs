@@ -3,14 +3,14 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use faultline_lessons::task::gesture_tip;
+use faultline_course::moves::gesture_tip;
 use faultline_model::Prominence;
 use faultline_scene::{Gesture, Key, Px, Rect, Scene};
 use faultline_sim::EventKind;
 
 use super::context::StageContext;
-use crate::faults::target_id;
 use crate::session::{Remark, Target};
+use crate::stage::faults::target_id;
 use crate::ui::*;
 
 const MIN_REMARK_DURATION: Duration = Duration::from_millis(3_500);

@@ -9,8 +9,8 @@ use faultline_scene::{Frame, Gesture, Item, Key, Particle, Point, Px, Rect};
 use web_sys::Element;
 
 use super::handles::handle_id;
-use crate::faults::target_id;
 use crate::session::Target;
+use crate::stage::faults::target_id;
 use crate::ui::*;
 
 /// The time in which a message covers 63% of the remaining distance to its computed position.

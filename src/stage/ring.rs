@@ -2,19 +2,19 @@
 //!
 //! The run doesn't change until the member is dropped. Until then, the scene previews the result.
 
-use faultline_lessons::player::Input;
-use faultline_lessons::task::OpenMove;
+use faultline_course::moves::OpenMove;
 use faultline_model::NodeId;
+use faultline_player::player::Input;
 use faultline_scene::{Drag, Gesture, Handle, Point};
 use faultline_sim::Action;
 use leptos::ev::KeyboardEvent;
 
 use super::context::StageContext;
 use super::focus::event_target_of;
-use crate::faults::target_id;
 use crate::session::{Feature, Target};
+use crate::stage::faults::target_id;
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The number of arrow key presses that go once around the ring. With Shift, it takes a fifth as many.
 const KEY_STEPS: u64 = 120;

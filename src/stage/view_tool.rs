@@ -101,7 +101,7 @@ fn storage() -> Option<(web_sys::Storage, String)> {
 /// Returns the arrangement that the learner chose before reloading the page.
 pub fn saved_arrangement() -> Option<Arrangement> {
     let (storage, key) = storage()?;
-    crate::json::from_value(&js_sys::JSON::parse(&storage.get_item(&key).ok()??).ok()?)
+    crate::platform::json::from_value(&js_sys::JSON::parse(&storage.get_item(&key).ok()??).ok()?)
 }
 
 /// Applies and stores the learner's choice. `None` restores the page's default.

@@ -11,18 +11,18 @@ mod recorder;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use build::RunData;
+use chart::Chart;
 use faultline_chunk::chunk;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
 use leptos::html::Div;
+use recorder::Recorder;
 
 use crate::session::{Session, use_session};
-use crate::spacetime::DiagramModel;
+use crate::ui::widgets::{LazyPane, hue_attr};
 use crate::ui::*;
-use crate::widgets::{LazyPane, hue_attr};
-use build::RunData;
-use chart::Chart;
-use recorder::Recorder;
+use crate::workbench::spacetime::DiagramModel;
 
 /// The minimum interval between redraws during playback.
 const REDRAW_INTERVAL_MS: u32 = 250;

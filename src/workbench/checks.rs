@@ -2,7 +2,7 @@
 //! counterexamples.
 //!
 //! This module treats verdicts and knobs as data and has no protocol-specific code. Searches run in
-//! [`crate::worker`].
+//! [`crate::platform::worker`].
 
 mod budget;
 mod cards;
@@ -19,15 +19,14 @@ mod verdict_history;
 
 use std::rc::Rc;
 
-use faultline_chunk::chunk;
-
-use crate::ui::*;
-use crate::widgets::LazyPane;
-
 pub use budget::{BUDGETS, Budgets};
 pub use cards::Summary;
 pub use evidence::{Evidence, Highlights, Violation, use_evidence};
+use faultline_chunk::chunk;
 pub use search_panel::provide;
+
+use crate::ui::widgets::LazyPane;
+use crate::ui::*;
 
 chunk! { panels: pub fn load_checks() -> LazyPane { Rc::new(|| view! { <Checks/> }) } }
 

@@ -12,10 +12,10 @@ use faultline_check::history::History as Operations;
 use faultline_chunk::chunk;
 
 use crate::session::{LowerTab, Session, use_session};
-use crate::spacetime::load_diagram;
 use crate::stage::Stage;
+use crate::ui::widgets::{LazyPane, Tabs, lazy};
 use crate::ui::*;
-use crate::widgets::{LazyPane, Tabs, lazy};
+use crate::workbench::spacetime::load_diagram;
 
 chunk! { panels: fn load_logs() -> LazyPane { Rc::new(|| view! { <logs::Logs/> }) } }
 chunk! { panels: fn load_trace() -> LazyPane { Rc::new(|| view! { <waterfall::Waterfall/> }) } }

@@ -14,13 +14,12 @@ mod why;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-
-use crate::checks;
-use crate::session::{Session, Target, use_session};
-use crate::ui::*;
-use crate::widgets::{LazyPane, Tabs, lazy, tab_id};
-
 pub use scroll::visible_rows;
+
+use crate::session::{Session, Target, use_session};
+use crate::ui::widgets::{LazyPane, Tabs, lazy, tab_id};
+use crate::ui::*;
+use crate::workbench::checks;
 
 chunk! { panes: fn load_state() -> LazyPane { Rc::new(|| view! { <state::State/> }) } }
 chunk! { panels: fn load_messages() -> LazyPane { Rc::new(|| view! { <messages::Messages/> }) } }
@@ -127,7 +126,7 @@ pub fn Inspector() -> impl IntoView {
                     Tab::Checks => lazy(tr!("The checks panel"), checks::load_checks),
                     Tab::Events => lazy(tr!("The event list"), load_events),
                     Tab::Why => lazy(tr!("The explanation"), load_why),
-                    Tab::Charts => lazy(tr!("The charts panel"), crate::charts::load_charts),
+                    Tab::Charts => lazy(tr!("The charts panel"), crate::workbench::charts::load_charts),
                 }}
             </div>
         </section>

@@ -10,14 +10,13 @@ mod marker;
 
 use std::rc::Rc;
 
+use axis::Axis;
 use faultline_chunk::chunk;
 use faultline_sim::{Plan, PlanChange, PlanError, PlanView, Timeline};
 
 use crate::session::{Session, SessionError, Severity, use_session};
+use crate::ui::widgets::{Icon, LazyPane, focus_on, lazy};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, focus_on, lazy};
-
-use axis::Axis;
 
 /// The form that is open in the editor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -29,17 +29,16 @@ mod svg;
 mod trace;
 mod viewport;
 
+use std::rc::Rc;
+
 pub use diagram::Diagram;
 pub use drawing::Drawing;
+use faultline_chunk::chunk;
 pub use geometry::Frame;
 pub use model::DiagramModel;
 pub use state::RunKind;
 
-use std::rc::Rc;
-
-use faultline_chunk::chunk;
-
+use crate::ui::widgets::LazyPane;
 use crate::ui::*;
-use crate::widgets::LazyPane;
 
 chunk! { panes: pub fn load_diagram() -> LazyPane { Rc::new(|| view! { <Diagram/> }) } }

@@ -6,11 +6,11 @@ use faultline_model::{SortedSet, Time, format};
 
 use self::tree::BranchTree;
 pub use self::tree::fork_origin;
-use crate::page_url::Controls;
-use crate::plan::Planner;
+use crate::platform::page_url::Controls;
 use crate::session::{Session, Speed, use_session};
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
+use crate::workbench::plan::Planner;
 
 /// The playback controls. Embeds can request a subset with `controls`.
 #[component]

@@ -12,7 +12,7 @@ const PROTOCOL: &str = include_str!("../templates/protocol.rs");
 const PROTOCOL_SCRIPT: &str = include_str!("../templates/protocol_script.txt");
 const PLAYGROUND: &str = include_str!("../templates/playground.md");
 const LESSON: &str = include_str!("../templates/lesson.md");
-const CONTENT_DIR: &str = "crates/lessons/content";
+const CONTENT_DIR: &str = "content";
 
 /// Compiling the template as a test module keeps it in sync with the model crate.
 #[cfg(test)]

@@ -31,7 +31,7 @@ pub struct Args {
     /// Run only these parts, from either tier, and install only the tools that they need
     #[arg(long, value_name = "PARTS", value_delimiter = ',')]
     only: Vec<Part>,
-    /// Run only the tests whose name contains this text, such as `lessons/player::` or `lab.spec`
+    /// Run only the tests whose name contains this text, such as `player/pacing::` or `lab.spec`
     #[arg(long, value_name = "TEXT", requires = "only")]
     filter: Option<String>,
     /// Instead of testing, pin each protocol's current digest. Use this after changing a protocol on purpose

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use faultline_lessons::content;
+use faultline_course::content;
 use miette::{IntoDiagnostic, Result};
 
 /// Runs `f` with the interface text in `language`, which then stays installed.

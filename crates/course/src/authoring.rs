@@ -10,8 +10,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::completion::{Suggestions, suggest};
 pub use self::format::Format;
-use crate::compiler;
-use crate::{CompileError, Lesson};
+use crate::{CompileError, Lesson, compiler};
 
 /// A name that a lesson can use, such as a key, a knob or a message.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,16 +65,21 @@ pub struct Analysis {
 
 /// Analyzes successive versions of a lesson. It skips the steps whose runs haven't changed since they last
 /// succeeded, because some lessons take seconds to execute.
-#[derive(Default)]
 pub struct Analyzer {
+    dry_run: compiler::DryRun,
     succeeded: Vec<compiler::StepRuns>,
 }
 
 impl Analyzer {
+    /// Creates an analyzer that executes each step with the player's `dry_run`.
+    pub fn new(dry_run: compiler::DryRun) -> Analyzer {
+        Analyzer { dry_run, succeeded: vec![] }
+    }
+
     /// Compiles a lesson and executes all of its scripts. This can take arbitrarily long.
     pub fn analyze(&mut self, text: &str) -> Analysis {
         let mut draft = compiler::Draft::compile(text);
-        draft.execute(text, &mut self.succeeded);
+        draft.execute(text, self.dry_run, &mut self.succeeded);
         let vocabularies = vocabulary::collect(text, &draft);
         Analysis { result: draft.finish("", text), vocabularies }
     }

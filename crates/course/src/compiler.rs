@@ -29,7 +29,7 @@ mod yaml;
 use std::ops::Range;
 
 pub use error::CompileError;
-pub(crate) use execute::StepRuns;
+pub(crate) use execute::{DryRun, StepRuns};
 pub use form::schema;
 pub use presentation::init_presentations;
 pub use translation::{Translation, TranslationProblem};

@@ -4,10 +4,9 @@
 
 mod repository;
 
-use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
+use std::{io, thread};
 
 use faultline_i18n::Catalog;
 
@@ -20,7 +19,7 @@ use crate::sandbox;
 /// A lesson's Markdown source, or the PO file of a translation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LessonFile {
-    /// The path relative to the repository root, such as `crates/lessons/content/06-consensus/paxos.md`.
+    /// The path relative to the repository root, such as `content/lessons/06-consensus/paxos.md`.
     pub path: String,
     pub text: String,
 }
@@ -100,7 +99,9 @@ pub fn interface_catalog(language: &str) -> Result<Catalog, CompileError> {
     Catalog::from_mo(bytes.leak()).ok_or_else(|| error("the compiled catalog is malformed".to_owned()))
 }
 
-const CONTENT_DIR: &str = "crates/lessons/content";
+const CONTENT_DIR: &str = "content";
+/// The directory of the course, which has a directory per chapter.
+const LESSONS_DIR: &str = "lessons";
 /// The directory of incidents, which aren't part of the course: outages, and replays of one step with a dial.
 const INCIDENTS_DIR: &str = "incidents";
 /// The directory of the playgrounds that no lesson ends with. Each is a lesson of one step.
@@ -110,7 +111,7 @@ const PUZZLES_DIR: &str = "puzzles";
 
 /// Returns all lesson files in chapter order, excluding translations.
 pub fn files() -> Result<Vec<LessonFile>, CompileError> {
-    originals(|dir| ![INCIDENTS_DIR, PLAYGROUNDS_DIR, PUZZLES_DIR].contains(&dir))
+    originals(|dir| dir.starts_with(LESSONS_DIR))
 }
 
 /// Returns the PO files of all translations.
@@ -168,7 +169,10 @@ fn load(filter: fn(&str) -> bool) -> Result<Vec<LessonFile>, CompileError> {
 /// Reads the lessons and translations in every directory whose name passes `filter`.
 fn read_files(filter: fn(&str) -> bool) -> io::Result<Vec<LessonFile>> {
     let mut files = vec![];
-    for dir in sorted_names(CONTENT_DIR)?.iter().filter(|name| !name.contains('.') && filter(name)) {
+    let chapters =
+        sorted_names(&format!("{CONTENT_DIR}/{LESSONS_DIR}"))?.into_iter().filter(|name| !name.contains('.'));
+    let others = [INCIDENTS_DIR, PLAYGROUNDS_DIR, PUZZLES_DIR].map(str::to_owned);
+    for dir in chapters.map(|name| format!("{LESSONS_DIR}/{name}")).chain(others).filter(|dir| filter(dir)) {
         let dir = format!("{CONTENT_DIR}/{dir}");
         for name in sorted_names(&dir)?.iter().filter(|name| name.ends_with(".md") || name.ends_with(".po")) {
             let path = format!("{dir}/{name}");
@@ -284,7 +288,7 @@ mod tests {
             let actual = (entry.title, entry.minutes, usize::from(entry.steps), chapter.number);
             let expected = (&*lesson.title, lesson.minutes, lesson.steps.len(), lesson.chapter);
             assert_eq!(actual, expected);
-            let directory = format!("{CONTENT_DIR}/{:02}-", lesson.chapter);
+            let directory = format!("{CONTENT_DIR}/{LESSONS_DIR}/{:02}-", lesson.chapter);
             assert!(
                 file.path.starts_with(&directory) && file.slug() == lesson.slug,
                 "{} has the wrong directory or file name",

@@ -27,7 +27,7 @@ impl Entry {
 }
 
 /// Implements [`Entry::occurs_in`] for any term, including a translated one.
-pub(crate) fn contains_term(text: &str, term: &str) -> bool {
+pub fn contains_term(text: &str, term: &str) -> bool {
     let (text, term) = (text.to_lowercase(), term.to_lowercase());
     let is_letter = |c: Option<char>| c.is_some_and(char::is_alphanumeric);
     text.match_indices(&term).any(|(index, _)| {
@@ -51,13 +51,13 @@ pub fn init(text: impl FnOnce() -> String) {
 }
 
 /// Looks up a term, ignoring case. Spaces may be written as hyphens, as they are in link targets.
-pub(crate) fn find(name: &str) -> Option<&'static Entry> {
+pub fn find(name: &str) -> Option<&'static Entry> {
     let target = name.replace(' ', "-");
     entries().iter().find(|entry| entry.term.replace(' ', "-").eq_ignore_ascii_case(&target))
 }
 
 /// Returns the entry that a glossary link's tooltip was made from.
-pub(crate) fn find_by_tooltip(tooltip: &str) -> Option<&'static Entry> {
+pub fn find_by_tooltip(tooltip: &str) -> Option<&'static Entry> {
     entries().iter().find(|entry| {
         let prefix = tooltip.strip_suffix(&entry.definition);
         prefix.is_some_and(|prefix| prefix.is_empty() || prefix.strip_suffix(": ") == Some(&entry.term))

@@ -1,11 +1,6 @@
 //! The move generator of open tasks and playgrounds. The player and the search share it, so a hint, a dead end or a
 //! proof that a repair holds is always about the moves that the learner really has.
 
-mod par;
-mod referee;
-mod repair;
-mod search;
-mod solution;
 mod wording;
 
 use faultline_model::{Cast, Conditions, Duration, Kind, NodeId, Offset, Time};
@@ -15,11 +10,6 @@ use faultline_sim::{
     Status, Timeline,
 };
 
-pub use self::par::generate_variants;
-pub(crate) use self::par::prove_par;
-pub use self::referee::{Referee, Ruling};
-pub(crate) use self::repair::{Replay, prepare_attack, prepare_job, replay_attack};
-pub use self::search::{Advice, Adviser, Inquiry, MAX_POSITIONS, solve};
 pub use self::wording::gesture_tip;
 use crate::{ClientRequest, Fault, Rules};
 
@@ -43,7 +33,7 @@ pub fn only_split(moves: &[OpenMove]) -> Option<OpenMove> {
 }
 
 /// A system that moves are made on: a timeline for the learner, and a bare world for the search.
-pub(crate) trait Board {
+pub trait Board {
     fn world(&self) -> &dyn AnyWorld;
     fn act(&mut self, action: Action) -> Result<(), ActionError>;
     /// Runs the next event if it's due by `time`. Returns `false` if there is none.
@@ -77,7 +67,8 @@ fn messages(world: &dyn AnyWorld) -> Vec<PendingMessage> {
     world.as_system().map(faultline_sim::System::pending_messages).unwrap_or_default()
 }
 
-fn timers(world: &dyn AnyWorld) -> Vec<PendingTimer> {
+/// Returns the pending timers of all nodes.
+pub fn timers(world: &dyn AnyWorld) -> Vec<PendingTimer> {
     let mut timers = vec![];
     world.collect_timers(&mut timers);
     timers
@@ -87,7 +78,8 @@ fn is_listed(names: &[String], name: &str) -> bool {
     names.iter().any(|other| other.eq_ignore_ascii_case(name))
 }
 
-fn clock_offset(world: &dyn AnyWorld, node: NodeId) -> i64 {
+/// Returns how far a node's clock is ahead, in microseconds.
+pub fn clock_offset(world: &dyn AnyWorld, node: NodeId) -> i64 {
     world.clock(node).map_or(0, |clock| clock.offset(world.now()))
 }
 
@@ -122,7 +114,7 @@ impl Fault {
 impl Rules {
     /// Adds a legal move in `world` to `spent`. Whatever has no limit is left out, so that it doesn't make equal
     /// positions differ.
-    pub(crate) fn spend(&self, mut spent: Spent, world: &dyn AnyWorld, gesture: Gesture) -> Spent {
+    pub fn spend(&self, mut spent: Spent, world: &dyn AnyWorld, gesture: Gesture) -> Spent {
         match gesture {
             Gesture::Request(_, index) | Gesture::Slide(_, index) => {
                 let index = usize::from(index);
@@ -160,7 +152,7 @@ impl Rules {
     }
 
     /// Returns the node's first timer to run out among those that the learner may fire, and its label.
-    fn timer(&self, world: &dyn AnyWorld, node: NodeId) -> Option<(PendingTimer, &str)> {
+    pub fn timer(&self, world: &dyn AnyWorld, node: NodeId) -> Option<(PendingTimer, &str)> {
         self.first_timer(&timers(world), node)
     }
 
@@ -364,7 +356,7 @@ impl Rules {
     }
 
     /// Makes a legal move in a task, along with everything that happens by itself before the next decision.
-    pub(crate) fn perform(&self, board: &mut dyn Board, chosen: OpenMove) -> Result<(), ActionError> {
+    pub fn perform(&self, board: &mut dyn Board, chosen: OpenMove) -> Result<(), ActionError> {
         let mut actions = self.actions(board.world(), chosen);
         match chosen.gesture {
             Gesture::Request(_, index) | Gesture::Slide(_, index) => {
@@ -399,7 +391,7 @@ impl Rules {
     }
 
     /// Catches the messages that wait for the learner. Unless time flows, also completes all other deliveries and work.
-    pub(crate) fn settle(&self, board: &mut dyn Board) {
+    pub fn settle(&self, board: &mut dyn Board) {
         for _ in 0..MAX_EVENTS {
             let (mut actions, mut enabled) = (vec![], vec![]);
             let moving = messages(board.world())

@@ -1,11 +1,15 @@
-//! Enumerates all runs in a lesson, with their settings and scripts.
+//! Enumerates the runs in a lesson, and executes their scripts.
 
 use std::borrow::Cow;
+
+use faultline_catalog::{self as catalog, ScenarioError};
+use faultline_sim::script::ScriptFailure;
+use faultline_sim::{Scenario, Script, Timeline};
 
 use crate::lesson::{Choice, Dial, Lesson, Matching, Settings, Stage};
 use crate::prose::plain_text;
 
-pub(crate) struct LessonRun<'l> {
+pub struct LessonRun<'l> {
     /// A description for error messages, such as "step 3, goal new-leader, solution".
     pub name: String,
     /// The index of the step, or `None` for the quiz.
@@ -18,7 +22,7 @@ pub(crate) struct LessonRun<'l> {
 
 /// The purpose of a run, which determines its expected result.
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) enum RunKind<'l> {
+pub enum RunKind<'l> {
     /// A step's main, follow-up or dial run.
     Stage,
     /// A correct answer, which must pass.
@@ -36,7 +40,7 @@ pub(crate) enum RunKind<'l> {
 }
 
 /// Returns all runs of a lesson, in order.
-pub(crate) fn all(lesson: &Lesson) -> Vec<LessonRun<'_>> {
+pub fn all(lesson: &Lesson) -> Vec<LessonRun<'_>> {
     let mut runs = vec![];
     for index in 0..lesson.steps.len() {
         add_step_runs(lesson, index, &mut runs);
@@ -154,4 +158,37 @@ fn add_answer_runs<'l>(
             scripts: before.into_iter().chain([belief.script.as_str()]).map(Cow::from).collect(),
         });
     }
+}
+
+/// An error while preparing a run.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum PrepareError {
+    /// The protocol or its settings are invalid.
+    #[error(transparent)]
+    Scenario(#[from] ScenarioError),
+    /// A statement of `script` failed.
+    #[error("the script for this run failed: {failure}")]
+    Statement { script: String, failure: Box<ScriptFailure> },
+    /// The script failed to parse, or the run failed for another reason.
+    #[error("the script for this run failed: {0}")]
+    Script(String),
+}
+
+/// Starts a run that stops at [`Lesson::MAX_EVENTS`].
+pub fn new_timeline(scenario: Scenario) -> Result<Timeline, PrepareError> {
+    let world = catalog::build(&scenario)?;
+    Ok(Timeline::new(scenario, world).with_event_limit(Lesson::MAX_EVENTS))
+}
+
+/// Executes a script, which may be empty, from the cursor.
+pub fn run_script(timeline: &mut Timeline, script: &str) -> Result<(), PrepareError> {
+    if script.trim().is_empty() {
+        return Ok(());
+    }
+    let parsed = Script::parse(script).map_err(|error| PrepareError::Script(error.to_string()))?;
+    parsed.run(timeline).map_err(|failure| PrepareError::Statement {
+        script: script.to_owned(),
+        failure: Box::new(failure),
+    })?;
+    Ok(())
 }

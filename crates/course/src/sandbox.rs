@@ -3,9 +3,6 @@
 //! The playground is the one that the protocol's first lesson ends with, or else a file in `content/playgrounds/`.
 //! Its dares, controls and text are about its own settings, so a run with other settings gets a plainer one.
 
-mod adapt;
-
-pub use self::adapt::{adapt, default_scenario};
 use crate::{Lesson, Recap, Setting, Stage, Step};
 
 /// Returns the sandbox for `protocol`, made from the first of its playgrounds in `lessons`.

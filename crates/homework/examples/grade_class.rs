@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::time::Instant;
 
+use faultline_course::content;
 use faultline_homework::{Answer, Assignment, Gradebook, Item, Submission, grade_puzzle};
-use faultline_lessons::content;
-use faultline_lessons::player::move_keys;
+use faultline_player::player::move_keys;
 
 const STUDENTS: usize = 200;
 const PUZZLES: usize = 10;

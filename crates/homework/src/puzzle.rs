@@ -1,10 +1,10 @@
 //! A student's own variant of a puzzle, and the replay that grades it.
 
+use faultline_course::{Lesson, Settings};
 use faultline_i18n::{tr, trn};
-use faultline_lessons::player::{move_keys, move_label, replay_move};
-use faultline_lessons::runner::prepare_setup;
-use faultline_lessons::task::{Referee, Ruling};
-use faultline_lessons::{Lesson, Settings};
+use faultline_player::player::{move_keys, move_label, replay_move};
+use faultline_player::runner::prepare_setup;
+use faultline_player::task::{Referee, Ruling};
 use faultline_sim::link::MAX_LINK_BYTES;
 
 use crate::{Answer, Hints, Item, Mark, Outcome, Review, StudentId, stable_hash};

@@ -204,7 +204,7 @@ mod tests {
         let mut count = 0;
         for builtin in BUILTINS {
             let (root, starter) = (env!("CARGO_MANIFEST_DIR"), builtin.exercise().starter);
-            let folder = format!("{root}/../lab/exercises/{:02}-{}", builtin.number, builtin.slug);
+            let folder = format!("{root}/../../content/exercises/{:02}-{}", builtin.number, builtin.slug);
             let mut seen: Vec<Fingerprint> = vec![];
             for file in std::fs::read_dir(folder).unwrap().flatten() {
                 // The no-op variant is the reference solution with a few lines added.

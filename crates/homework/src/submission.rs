@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use faultline_course::Lesson;
 use faultline_i18n::tr;
-use faultline_lessons::Lesson;
 use serde::{Deserialize, Serialize};
 
 use crate::{Assignment, Hints, Item, StudentId};

@@ -37,7 +37,7 @@ function mutationsOf(node, text) {
 
 /** Returns a sample of a solution's mutants, which always includes every skipped write. */
 function mutantsOf(folder, solution) {
-  const source = readFileSync(new URL(`../exercises/${folder}/${solution}.js`, import.meta.url), 'utf8');
+  const source = readFileSync(new URL(`../../../content/exercises/${folder}/${solution}.js`, import.meta.url), 'utf8');
   const mutants = [];
   javascriptLanguage.parser.parse(source).iterate({
     enter({ node, from, to }) {

@@ -9,13 +9,12 @@
 
 use std::sync::Arc;
 
+use faultline_course::Labels;
 use faultline_i18n::tr;
 use faultline_model::{Duration, MsgId, Time};
 use faultline_sim::{
     Action, AnyWorld, EventKind, InFlightMessage, Intervention, LinkView, Lookahead, Loss, NodeView, Timeline,
 };
-
-use crate::Labels;
 
 /// The screen time for a message to travel from sender to receiver.
 const MESSAGE_MS: f64 = 1_600.0;

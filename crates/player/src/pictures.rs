@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use faultline_course::Lesson;
 use faultline_scene::{Density, Frame, Item, Key, Screen};
 
-use crate::Lesson;
 use crate::player::{Still, closing_still, rehearse};
 
 /// The screen that a picture is laid out for, before it's cropped.
@@ -75,8 +75,9 @@ fn crop(frame: &mut Frame) {
 
 #[cfg(test)]
 mod tests {
+    use faultline_course::{Trial, content};
+
     use super::*;
-    use crate::{Trial, content};
 
     fn load(slug: &str) -> Lesson {
         content::lesson(slug).unwrap().unwrap()

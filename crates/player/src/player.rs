@@ -23,12 +23,15 @@ mod verdict;
 
 use std::sync::Arc;
 
+use faultline_course::moves::OpenMove;
+use faultline_course::runs::PrepareError;
+use faultline_course::{Inline, Lesson, ScriptedRun, Setting, Settings, Step};
 use faultline_i18n::tr;
 use faultline_model::{Cast, NodeId, Time};
 use faultline_scene::{Requirements, Scene, Target};
 use faultline_sim::{Action, Operation, Run, Timeline};
 
-pub(crate) use self::consequences::{CONSEQUENCE_SECONDS, silent_faults};
+pub use self::consequences::{CONSEQUENCE_SECONDS, silent_faults};
 pub use self::moves::{Move, move_label, replay_move};
 pub use self::ordering::linearization_points;
 use self::playback::Playback;
@@ -41,10 +44,10 @@ pub(crate) use self::runs::alternative_runs;
 pub use self::runs::move_keys;
 pub use self::staging::still_staging;
 pub use self::verdict::describe_trial;
+use crate::GoalCost;
 use crate::pacing::Advance;
-use crate::runner::{LessonRunner, Pairing, Phase, PrepareError, Screen, TrialId};
-use crate::task::{Advice, Inquiry, OpenMove};
-use crate::{GoalCost, Inline, Lesson, ScriptedRun, Setting, Settings, Step};
+use crate::runner::{LessonRunner, Pairing, Phase, Screen, TrialId};
+use crate::task::{Advice, Inquiry};
 
 /// Something that the learner did, or that happened to the run on the stage.
 #[derive(Clone, Debug, PartialEq)]

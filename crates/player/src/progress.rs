@@ -1,5 +1,7 @@
 //! The learner's progress, as persisted between visits.
 
+mod path;
+
 use faultline_model::SortedMap;
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +25,7 @@ pub struct Progress {
     #[serde(rename = "comebacks")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reviews: Vec<Review>,
-    /// The ID of the chosen [`LearningPath`](crate::LearningPath). Empty for the whole course.
+    /// The ID of the chosen [`LearningPath`](faultline_course::LearningPath). Empty for the whole course.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub path: String,
     /// The slug of the lesson in which the learner last made progress. May be empty.

@@ -5,10 +5,10 @@
 //! then once more in a later chapter or after a week. Two correct answers retire it. Each lesson offers at
 //! most one review, which the learner can skip. The home page offers all that are due, once a day.
 
+use faultline_course::{Choice, Inline, Lesson, find_lesson, plain_text};
 use serde::{Deserialize, Serialize};
 
-use crate::prose::{Inline, plain_text};
-use crate::{Choice, Lesson, MatchingAnswer, PredictionAnswer, Progress, find_lesson};
+use crate::{MatchingAnswer, PredictionAnswer, Progress};
 
 /// The number of days after a wrong answer at which its second review is due, regardless of chapter.
 pub const REVIEW_INTERVAL_DAYS: u32 = 7;

@@ -13,15 +13,15 @@ mod watch;
 
 use std::sync::Arc;
 
-use crate::{Goal, GoalCost, Lesson, LessonProgress, PredictionAnswer, Puzzle, QuizAnswer, Step};
-
+use faultline_course::{Goal, Lesson, Puzzle, Step};
 pub use matching::Pairing;
 pub use prepare::{
-    PrepareError, PreparedRun, TrialId, TrialResult, common_prefix_len, dry_run, prepare_dial, prepare_scene,
+    PreparedRun, TrialId, TrialResult, common_prefix_len, dry_run, find_outcome, prepare_dial, prepare_scene,
     prepare_setup, prepare_step, run_trial,
 };
-pub(crate) use prepare::{find_outcome, new_timeline, run_script};
 pub use watch::{WatchReport, Watcher};
+
+use crate::{GoalCost, LessonProgress, PredictionAnswer, QuizAnswer};
 
 /// A screen of a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,15 +1,15 @@
 //! Fits a sandbox to a run with other settings, from the workbench, a link or the API.
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
+use faultline_course::{
+    Arrangement, Block, Casting, Fault, Inline, Labels, Lesson, Playground, Rules, Setting, Settings, Stage,
+    Step,
+};
 use faultline_i18n::{tr, translate};
 use faultline_model::{Kind, NodeId};
 use faultline_sim::{AnyWorld, Scenario};
 
 use crate::runner::prepare_setup;
-use crate::{
-    Arrangement, Block, Casting, Fault, Inline, Labels, Lesson, Playground, Rules, Setting, Settings, Stage,
-    Step,
-};
 
 /// Returns a protocol's run with every knob at its default.
 pub fn default_scenario(info: &ProtocolInfo) -> Scenario {

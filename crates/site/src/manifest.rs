@@ -1,6 +1,6 @@
 //! The description of the pages from which `xtask/src/pages` writes their HTML documents.
 
-use faultline_lessons::{Lesson, LessonPart, figure_chunk, glossary};
+use faultline_course::{Lesson, LessonPart, figure_chunk, glossary};
 use faultline_model::text::escape;
 use serde::Serialize;
 

@@ -1,7 +1,7 @@
 //! The site's static pages: titles, content that is readable before the app loads, and data files.
 //!
 //! This is the only module that renders lessons to HTML. All text is escaped, and link targets are validated
-//! by [`Href`](faultline_lessons::Href). Links are relative to the site root, because every page has a `<base>`.
+//! by [`Href`](faultline_course::Href). Links are relative to the site root, because every page has a `<base>`.
 
 mod design;
 mod glossary;
@@ -21,8 +21,8 @@ mod translated;
 use std::fmt::Write as _;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
+use faultline_course::{Block, CompileError, Inline, Lesson, SITE_LINKS, Step, content, sandbox};
 use faultline_i18n::msg;
-use faultline_lessons::{Block, CompileError, Inline, Lesson, SITE_LINKS, Step, content, sandbox};
 use faultline_model::KnobKind;
 use faultline_model::text::escape;
 
@@ -331,9 +331,9 @@ fn inlines_html(line: &[Inline]) -> String {
 mod tests {
     use std::sync::LazyLock;
 
+    use faultline_course::authoring::Analyzer;
     use faultline_homework::{Assignment, Item};
     use faultline_lab::exercise::builtin;
-    use faultline_lessons::authoring::Analyzer;
 
     use super::*;
 
@@ -424,7 +424,7 @@ mod tests {
     #[test]
     fn site_publishes_schemas() {
         let home = PAGES.iter().find(|page| page.path.is_empty()).expect("a home page");
-        for (name, schema) in faultline_lessons::schema().as_object().expect("blocks by name") {
+        for (name, schema) in faultline_course::schema().as_object().expect("blocks by name") {
             let file = format!("schema/{name}.json");
             let (_, bytes) =
                 home.data.iter().find(|(other, _)| *other == file).unwrap_or_else(|| panic!("{file}"));
@@ -443,7 +443,8 @@ mod tests {
         let puzzle_count = content::puzzle_files().unwrap().len();
         assert_eq!(starters.clone().count(), catalog::protocols().len() + puzzle_count + 2);
         for (name, text) in starters {
-            let analysis = Analyzer::default().analyze(std::str::from_utf8(text).unwrap());
+            let analysis =
+                Analyzer::new(faultline_player::runner::dry_run).analyze(std::str::from_utf8(text).unwrap());
             assert_eq!(analysis.result.err(), None, "{name}");
             assert!(!analysis.vocabularies[0].nodes.is_empty(), "{name}");
         }

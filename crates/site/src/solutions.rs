@@ -2,8 +2,8 @@
 
 use std::hash::{DefaultHasher, Hasher};
 
-use faultline_lessons::Lesson;
-use faultline_lessons::task::solve;
+use faultline_course::Lesson;
+use faultline_player::task::solve;
 
 use crate::pages::{DataFile, data_file};
 
@@ -22,7 +22,7 @@ pub fn files(versions: Vec<Lesson>) -> Vec<DataFile> {
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::content;
+    use faultline_course::content;
 
     use super::*;
 

@@ -32,7 +32,7 @@ const GIVEN_HARDWARE: &[&str] = &[
 ];
 
 macro_rules! sources {
-    ($($slug:literal),+) => { &[$(($slug, include_str!(concat!("../problems/", $slug, ".yaml")))),+] };
+    ($($slug:literal),+) => { &[$(($slug, include_str!(concat!("../../../content/problems/", $slug, ".yaml")))),+] };
 }
 
 const SOURCES: &[(&str, &str)] = sources![

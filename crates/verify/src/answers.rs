@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use faultline_course::{Choice, Lesson, plain_text};
+use faultline_player::runner::prepare_dial;
+
 use super::{LessonCheck, Report, step_subject};
-use crate::lesson::{Choice, Lesson};
-use crate::prose::plain_text;
-use crate::runner::prepare_dial;
 
 /// The distance from chance, in standard deviations, beyond which a position gives answers away.
 const MAX_DEVIATIONS: f64 = 2.0;

@@ -3,15 +3,14 @@
 use std::collections::BTreeSet;
 
 use faultline_catalog as catalog;
+use faultline_course::runs::{self, LessonRun, RunKind};
+use faultline_course::{Dial, Goal, Lesson, Settings, Verb};
+use faultline_player::runner::{PreparedRun, prepare_dial, prepare_scene, prepare_step};
 use faultline_sim::script::Command;
 use faultline_sim::{Script, Timeline, link, variant_name};
 
 use super::play::{PlayOutcome, first_met, play, start};
 use super::{LessonCheck, Report, step_subject};
-use crate::Settings;
-use crate::lesson::{Dial, Goal, Lesson, Verb};
-use crate::runner::{PreparedRun, prepare_dial, prepare_scene, prepare_step};
-use crate::runs::{self, LessonRun, RunKind};
 
 /// Executes the run at `index` and checks its result, the faults it uses and its determinism.
 pub(super) fn check_run(lesson: &Lesson, index: usize, report: &mut Report) {

@@ -2,13 +2,12 @@
 
 use std::fmt;
 
+use faultline_course::Lesson;
+use faultline_player::player::Still;
 use faultline_scene::{
     Frame, Layout, Requirements, Screen, WINDOWS, Window, check, frame, plan, plan_comparison,
 };
 use serde::{Serialize, Serializer};
-
-use crate::Lesson;
-use crate::player::Still;
 
 /// The maximum number of stills that a [`DefectGroup`] names when it's displayed.
 const MAX_LISTED_STILLS: usize = 2;

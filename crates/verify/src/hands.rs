@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use faultline_course::{Lesson, RepairOutcome, Step};
+use faultline_player::player::{CONSEQUENCE_SECONDS, attempt, play_randomly, silent_faults, still_staging};
+use faultline_player::task::{
+    Advice, Adviser, Inquiry, MAX_POSITIONS, prepare_job, prove_par, replay_attack,
+};
 use faultline_scene::{Node, Tone};
 
 use super::staging::check_stills;
 use super::{LessonCheck, Report, step_subject};
-use crate::player::{CONSEQUENCE_SECONDS, attempt, play_randomly, silent_faults, still_staging};
-use crate::task::{Advice, Adviser, Inquiry, MAX_POSITIONS, prepare_job, prove_par, replay_attack};
-use crate::{Lesson, RepairOutcome, Step};
 
 /// The most steps that may be answered only from a list.
 const MAX_LIST_STEPS: usize = 2;
@@ -64,9 +66,11 @@ fn check_continuity(lesson: &Lesson, index: usize) -> Result<String, String> {
             "the machines change places; repeat the earlier `layout`, or state the new one".to_owned()
         );
     }
-    let look = |casting: &crate::Casting, node: &Node| {
-        let parts =
-            casting.parts.iter().filter(|(key, _)| crate::Casting::selects(key, &node.key, node.group));
+    let look = |casting: &faultline_course::Casting, node: &Node| {
+        let parts = casting
+            .parts
+            .iter()
+            .filter(|(key, _)| faultline_course::Casting::selects(key, &node.key, node.group));
         parts.rev().find_map(|(_, part)| part.color)
     };
     let is_recolored = |node: &&Node| {

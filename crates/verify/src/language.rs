@@ -1,8 +1,9 @@
 //! Checks a lesson's text for raw program values, sentence length and an accurate duration.
 
+use faultline_course::Lesson;
+use faultline_player::player::Rehearsal;
+
 use super::{LessonCheck, Report};
-use crate::lesson::Lesson;
-use crate::player::Rehearsal;
 use crate::transcript::{Line, Transcript};
 
 /// The maximum average sentence length, in words.

@@ -4,27 +4,32 @@
 //! replay its solution against each repair. To check what learners see, they rehearse each step with the same
 //! player as the page.
 
+// Many fields are self-explanatory.
+#![allow(missing_docs)]
+
 mod answers;
 mod execution;
+pub mod frames;
 mod hands;
 mod language;
-pub(crate) mod ordering;
+mod ordering;
 mod play;
+mod reference_values;
 mod staging;
 mod summary_map;
 mod tasks;
 mod terms;
 mod text;
+pub mod transcript;
 
 use std::fmt;
 use std::sync::Arc;
 
+use faultline_course::{Lesson, runs};
+use faultline_player::player::{Rehearsal, rehearse};
 use serde::{Deserialize, Serialize};
 
 pub use self::answers::Positions;
-use crate::lesson::Lesson;
-use crate::player::{Rehearsal, rehearse};
-use crate::{frames, runs};
 
 /// A requirement that a lesson must meet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -4,10 +4,8 @@ use faultline_check::history::History;
 use faultline_check::manual_order::{default_points, first_mismatch, order_by_points, simplify};
 use faultline_check::minimize::minimal_conflict;
 use faultline_check::spec::Model;
-
-use crate::Settings;
-use crate::lesson::{Lesson, OrderingTask};
-use crate::runner::prepare_step;
+use faultline_course::{Lesson, OrderingTask, Settings};
+use faultline_player::runner::prepare_step;
 
 /// Returns the history that the learner has to order in `step`.
 pub(crate) fn history(lesson: &Lesson, step: usize) -> Result<History, String> {

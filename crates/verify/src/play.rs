@@ -1,10 +1,9 @@
 //! Helpers for executing a lesson's scripts.
 
 use faultline_catalog as catalog;
+use faultline_course::{Lesson, Settings};
 use faultline_sim::script::FailureReason;
 use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Script, Timeline};
-
-use crate::lesson::{Lesson, Settings};
 
 /// The result of executing a sequence of scripts.
 pub(super) enum PlayOutcome {

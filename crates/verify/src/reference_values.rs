@@ -1,8 +1,7 @@
 //! The reference table of numbers that lessons can quote, each with its strongest verification status.
 
+use faultline_course::Provenance;
 use faultline_experiments::experiments;
-
-use crate::lesson::Provenance;
 
 /// A number in the reference table.
 pub(crate) struct ReferenceValue {

@@ -1,11 +1,11 @@
 //! Checks what a rehearsal puts on the stage: the frames, the notes, the outcome banner and their timing.
 
+use faultline_course::{Lesson, Step};
+use faultline_player::player::{Path, Rehearsal, RehearsedRun, Still, rehearse_quiz};
 use faultline_scene::{Tone, WINDOWS};
 
 use super::{LessonCheck, Report, step_subject};
 use crate::frames;
-use crate::lesson::{Lesson, Step};
-use crate::player::{Path, Rehearsal, RehearsedRun, Still, rehearse_quiz};
 
 /// The maximum screen time from a learner's choice to its outcome.
 const MAX_WAIT_MS: f64 = 8_000.0;
@@ -29,7 +29,8 @@ pub(super) fn check_frames(lesson: &Lesson, index: usize, rehearsal: &Rehearsal,
 pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Report) {
     let subject = format!("quiz question {}", question + 1);
     if let Some(staged) = lesson.with_quiz_picture(question) {
-        let rehearsal = crate::player::rehearse(&staged.into(), 0).map_err(|error| error.to_string());
+        let rehearsal =
+            faultline_player::player::rehearse(&staged.into(), 0).map_err(|error| error.to_string());
         let result = rehearsal.and_then(|rehearsal| check_stills(&rehearsal.stills));
         report.record(LessonCheck::FramesAreLegible, &format!("{subject}, picture"), result);
     }

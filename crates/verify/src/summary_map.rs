@@ -1,10 +1,10 @@
 //! Checks the runs plotted on the summary map, the end-of-lesson chart of answered requests and stale reads.
 
 use faultline_check::client_stats::ClientStats;
+use faultline_course::Lesson;
+use faultline_player::runner::{PreparedRun, prepare_dial};
 
 use super::execution::scripted_runs;
-use crate::lesson::Lesson;
-use crate::runner::{PreparedRun, prepare_dial};
 
 /// Checks that each run of a step has a label and at least one client request to evaluate.
 pub(super) fn check_summary_map(lesson: &Lesson, index: usize) -> Result<String, String> {

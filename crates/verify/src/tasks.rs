@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use faultline_course::{Goal, Lesson, Settings, plain_text};
+use faultline_player::player::{AttemptResult, attempt, move_keys};
+use faultline_player::runner::prepare_setup;
+
 use super::execution::check_link;
 use super::play::first_met;
 use super::{LessonCheck, Report, step_subject};
-use crate::lesson::{Goal, Lesson, Settings};
-use crate::player::{AttemptResult, attempt, move_keys};
-use crate::prose::plain_text;
-use crate::runner::prepare_setup;
 
 /// The number of events for which a learner who does nothing lets a run go on.
 const IDLE_EVENTS: u32 = 2_000;

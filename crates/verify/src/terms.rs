@@ -1,10 +1,9 @@
 //! Checks that a lesson uses the terms that it teaches, and explains those that it borrows from later lessons.
 
+use faultline_course::glossary::{self, Entry};
+use faultline_course::{Block, Inline, Lesson, Step, find_lesson, plain_text};
+
 use super::{LessonCheck, Report};
-use crate::find_lesson;
-use crate::glossary::{self, Entry};
-use crate::lesson::{Lesson, Step};
-use crate::prose::{Block, Inline, plain_text};
 use crate::transcript::{LineKind, Transcript};
 
 /// Checks the terms in the summary and those that later lessons introduce.

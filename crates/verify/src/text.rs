@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::{LessonCheck, Report};
-use crate::glossary::Entry;
-use crate::lesson::{
-    Goal, Lesson, MAX_PAIR_WORDS, MAX_STEPS, MAX_WORDS, Provenance, QUIZ_LENGTH, QuestionKind, Step,
+use faultline_course::glossary::Entry;
+use faultline_course::{
+    Goal, Inline, Lesson, MAX_PAIR_WORDS, MAX_STEPS, MAX_WORDS, Provenance, QUIZ_LENGTH, QuestionKind, Step,
+    plain_text, word_count,
 };
-use crate::prose::{Inline, plain_text, word_count};
+
+use super::{LessonCheck, Report};
 use crate::reference_values;
 
 /// The minimum number of steps in a lesson with a summary.

@@ -7,16 +7,15 @@ mod print;
 
 use std::sync::Arc;
 
+use faultline_course::runs::PrepareError;
+use faultline_course::{Block, Choice, Dial, Goal, Inline, Lesson, Matching, Prediction, Step, plain_text};
 use faultline_model::Drawing;
+use faultline_player::player::{Path, Rehearsal, RehearsedRun, rehearse};
 use faultline_scene::Casting;
 use faultline_sim::{NodeView, variant_name};
 use serde::Serialize;
 
-use crate::lesson::{Choice, Dial, Goal, Matching, Prediction, Step};
-use crate::player::{Path, Rehearsal, RehearsedRun, rehearse};
-use crate::prose::{Block, Inline, plain_text};
-use crate::runner::PrepareError;
-use crate::{Lesson, frames};
+use crate::frames;
 
 /// The time to read one word, at 200 words per minute.
 const WORD_MS: f64 = 300.0;
@@ -259,7 +258,9 @@ impl<'l> Transcriber<'l> {
             self.add_inlines(LineKind::Background, paragraph);
         }
         self.add_text(LineKind::Background, &recap.omits);
-        if let Some(crate::Postmortem { timeline, impact, changes, differences }) = &recap.postmortem {
+        if let Some(faultline_course::Postmortem { timeline, impact, changes, differences }) =
+            &recap.postmortem
+        {
             for (time, event) in timeline {
                 self.add_text(LineKind::Background, &format!("{time}: {event}"));
             }
@@ -318,7 +319,7 @@ impl<'l> Transcriber<'l> {
 
     /// Adds the operations of an ordering exercise, allowing half a decision for each.
     fn add_ordering(&mut self, step: usize) {
-        let Ok(history) = crate::check::ordering::history(self.lesson, step) else { return };
+        let Ok(history) = crate::ordering::history(self.lesson, step) else { return };
         for operation in history.operations() {
             self.elapsed_ms += DECISION_MS / 2.0;
             self.push(

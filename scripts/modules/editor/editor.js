@@ -1,4 +1,4 @@
-// The CodeMirror setup behind src/widgets/editor.rs. Lines are numbered from 1.
+// The CodeMirror setup behind src/ui/widgets/editor.rs. Lines are numbered from 1.
 import { acceptCompletion, autocompletion, snippet } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, indentLess, indentMore, isolateHistory, undo } from '@codemirror/commands';
 import { nextDiagnostic, setDiagnostics } from '@codemirror/lint';

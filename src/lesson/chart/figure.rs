@@ -1,10 +1,10 @@
 //! The view of a step's chart: a legend with each series' current value, and a plot.
 
-use faultline_lessons::runner::Phase;
-use faultline_lessons::{Chart, Statistic};
+use faultline_course::{Chart, Statistic};
+use faultline_player::runner::Phase;
 
 use super::{BUCKETS, Series, dial_position, format_value};
-use crate::plot::{self, Axes, Domain, Layout, Margins, Mark, Plot, Style, Track};
+use crate::ui::plot::{self, Axes, Domain, Layout, Margins, Mark, Plot, Style, Track};
 use crate::ui::*;
 
 /// The size of the plot area, in SVG user units.

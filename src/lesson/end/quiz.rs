@@ -1,14 +1,15 @@
 //! The quiz, which asks one question at a time and ends with a score.
 
-use faultline_lessons::player::Input;
-use faultline_lessons::runner::LessonRunner;
-use faultline_lessons::{Question, pictures};
+use faultline_course::Question;
+use faultline_player::pictures;
+use faultline_player::player::Input;
+use faultline_player::runner::LessonRunner;
 
 use super::super::card::Choices;
 use super::super::player::LessonPlayer;
 use super::super::scroll::begin_reading;
+use crate::ui::widgets::{Icon, focus_on, reveal};
 use crate::ui::*;
-use crate::widgets::{Icon, focus_on, reveal};
 
 /// The quiz, starting at the first unanswered question.
 #[component]
@@ -20,7 +21,7 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
     let first = untrack(|| (0..count).find(|index| is_correct(*index).is_none()));
     // The index of the question on screen, or `count` for the score.
     let current = RwSignal::new(first.unwrap_or(count));
-    crate::visit::keep("question", current);
+    crate::platform::visit::keep("question", current);
     // The stage is hidden unless it shows a run that belongs to the current question.
     let has_run = RwSignal::new(false);
     let show_run = Callback::new(move |question: usize| {

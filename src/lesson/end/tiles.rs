@@ -1,16 +1,16 @@
 //! The tiles below the summary, which lead to the quiz, the puzzles, the experiments, the code lab and the
 //! sandbox.
 
-use faultline_lessons::PuzzleEntry;
-use faultline_lessons::runner::LessonRunner;
+use faultline_course::PuzzleEntry;
+use faultline_player::runner::LessonRunner;
 
 use super::super::player::LessonPlayer;
 use super::super::puzzle::fetch_campaign;
-use crate::progress::ProgressStore;
+use crate::platform::progress::ProgressStore;
+use crate::platform::{lab, language};
 use crate::session::Feature;
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
-use crate::{lab, language};
 
 /// The fill and outline paths of a duotone icon from Phosphor (MIT), on a 256×256 grid.
 type TileIcon = [&'static str; 2];

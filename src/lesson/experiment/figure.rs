@@ -5,8 +5,8 @@ use std::sync::Arc;
 use faultline_experiments::{Curve, CurveStyle, Provenance, Report, Row};
 use leptos::html::Div;
 
-use crate::plot::{self, Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, Table, Toolbar};
 use crate::session::Session;
+use crate::ui::plot::{self, Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, Table, Toolbar};
 use crate::ui::*;
 
 /// The colors and dash patterns of an experiment's arms. Dashes ensure that curves differ by more than color.

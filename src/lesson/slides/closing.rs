@@ -1,16 +1,16 @@
 //! The slides that follow a lesson's steps: the summary, the experiments, the quiz and the link to the lesson.
 
-use faultline_lessons::player::{Slide, Turn};
-use faultline_lessons::{Lesson, Question, all_lessons, plain_text};
+use faultline_course::{Lesson, Question, all_lessons, plain_text};
+use faultline_player::player::{Slide, Turn};
 
 use super::super::end::{code, definition};
 use super::super::experiment;
 use super::super::prose::{correction, line};
 use super::Lecture;
 use super::ballot::{Ballot, Mark};
-use crate::location::{page_id, raw_parameter};
-use crate::present::{QrCode, audience_link};
+use crate::platform::location::{page_id, raw_parameter};
 use crate::session::{Feature, Session};
+use crate::shell::present::{QrCode, audience_link};
 use crate::ui::*;
 
 /// The URL parameters that apply to any lesson, and so carry over to the next one.

@@ -1,11 +1,11 @@
 //! Displays compiler errors and the results of the lesson checks, which play every run in the lesson.
 
-use faultline_lessons::CompileError;
-use faultline_lessons::check::{Finding, Report, Unchecked};
+use faultline_course::CompileError;
+use faultline_verify::{Finding, Report, Unchecked};
 
+use crate::platform::worker::{self, LessonPurpose, LessonRequest, LessonResponse, WorkerTask};
+use crate::ui::widgets::editor::{Diagnostic, Editor, Severity};
 use crate::ui::*;
-use crate::widgets::editor::{Diagnostic, Editor, Severity};
-use crate::worker::{self, LessonPurpose, LessonRequest, LessonResponse, WorkerTask};
 
 /// The result of compiling the lesson.
 #[derive(Clone, Debug, PartialEq)]

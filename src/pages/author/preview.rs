@@ -1,6 +1,6 @@
 //! The live preview, which embeds the custom lesson page in an iframe.
 
-use faultline_lessons::Lesson;
+use faultline_course::Lesson;
 use js_sys::{Object, Reflect};
 use leptos::ev;
 use leptos::html::Iframe;

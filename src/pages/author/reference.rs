@@ -1,10 +1,10 @@
 //! The panel that lists the names of the lesson's protocol, and the editor's completion of them.
 
 use faultline_catalog as catalog;
-use faultline_lessons::authoring::{Entry, Format, Vocabulary, suggest};
+use faultline_course::authoring::{Entry, Format, Vocabulary, suggest};
 
+use crate::ui::widgets::editor::{Completion, Completions, Cursor};
 use crate::ui::*;
-use crate::widgets::editor::{Completion, Completions, Cursor};
 
 /// The names that the lesson can use.
 #[derive(Clone, Copy)]

@@ -1,7 +1,7 @@
 //! The sheets below the header: choosing a starting point, and exporting the lesson.
 
 use faultline_catalog as catalog;
-use faultline_lessons::{Lesson, PuzzleEntry, chapters};
+use faultline_course::{Lesson, PuzzleEntry, chapters};
 use js_sys::{Array, JSON};
 use leptos::ev::KeyboardEvent;
 use wasm_bindgen::JsCast;
@@ -9,12 +9,12 @@ use wasm_bindgen::JsCast;
 use super::AuthorState;
 use super::diagnostics::CompileStatus;
 use super::preview::to_js;
-use crate::exchange::{HANDOUT_FORMATS, download};
-use crate::language;
 use crate::lesson::fetch_campaign;
-use crate::script::Script;
+use crate::platform::exchange::{HANDOUT_FORMATS, download};
+use crate::platform::language;
+use crate::platform::script::Script;
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
-use crate::widgets::{Icon, focus_on};
 
 /// A sheet of the authoring page.
 #[derive(Clone, Copy, PartialEq)]

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 
+use crate::platform::worker::{self, LessonPurpose, LessonRequest, LessonResponse, WorkerTask};
 use crate::ui::*;
-use crate::worker::{self, LessonPurpose, LessonRequest, LessonResponse, WorkerTask};
 
 /// Time limit for compiling a lesson and playing it once.
 const PLAY_TIMEOUT_MS: u32 = 10_000;

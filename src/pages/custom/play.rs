@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultline_catalog as catalog;
-use faultline_lessons::{CompileError, Lesson};
+use faultline_course::{CompileError, Lesson};
 use js_sys::{Object, Reflect};
 use leptos::ev::message;
 use wasm_bindgen::JsValue;
@@ -11,12 +11,12 @@ use wasm_bindgen::JsValue;
 use super::{LessonCompiler, fetch_text};
 use crate::api;
 use crate::lesson::{CustomLessonPane, LessonSource};
-use crate::page_url::PageUrl;
-use crate::progress::ProgressStore;
+use crate::platform::page_url::PageUrl;
+use crate::platform::progress::ProgressStore;
+use crate::platform::worker::{LessonPurpose, LessonResponse};
 use crate::session::Pane;
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
-use crate::worker::{LessonPurpose, LessonResponse};
 
 /// Renders the custom lesson page.
 #[component]

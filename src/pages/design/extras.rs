@@ -17,12 +17,12 @@ use wasm_bindgen::JsCast;
 use self::compare::Compare;
 use self::problem::Attempt;
 use super::state::{Opening, Page, Panel};
-use crate::draft::WorkKey;
-use crate::location::query_parameter;
-use crate::page_url::{PageKind, PageUrl};
+use crate::platform::draft::WorkKey;
+use crate::platform::location::query_parameter;
+use crate::platform::page_url::{PageKind, PageUrl};
 use crate::session::Feature;
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
 
 /// The facts that the URL gives about this visit.
 struct Visit {

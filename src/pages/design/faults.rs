@@ -9,8 +9,8 @@ use serde_json::Value;
 
 use super::form;
 use super::state::{Page, keep_focus};
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
 
 /// The most machines of a component that are listed.
 const MAX_LISTED: usize = 24;

@@ -7,7 +7,7 @@ use faultline_system::report::percent;
 use leptos::html::Div;
 
 use super::state::Page;
-use crate::plot::{Axes, Domain, Layout, Margins, Mark, Plot, Series, Style};
+use crate::ui::plot::{Axes, Domain, Layout, Margins, Mark, Plot, Series, Style};
 use crate::ui::*;
 
 /// The least time that a chart spans. It grows with the run, up to a minute.

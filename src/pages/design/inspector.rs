@@ -6,8 +6,8 @@ use faultline_system::live::Snapshot;
 
 use super::state::{Page, keep_focus};
 use super::{faults, form, gestures};
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
 
 fn owned(path: &[&str]) -> Vec<String> {
     path.iter().map(|&key| key.to_owned()).collect()

@@ -11,9 +11,9 @@ use faultline_system::live::Snapshot;
 use faultline_system::report::Trace;
 
 use super::state::Page;
+use crate::platform::worker::LiveWorker;
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
-use crate::worker::LiveWorker;
 
 /// The interval between snapshots. Numbers that change any faster can't be read.
 const INTERVAL_MS: f64 = 200.0;

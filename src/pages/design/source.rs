@@ -1,8 +1,8 @@
 //! The YAML tab: the document as text.
 
 use super::state::Page;
+use crate::ui::widgets::editor::{CodeEditor, Diagnostic, Editor, Language, Severity};
 use crate::ui::*;
-use crate::widgets::editor::{CodeEditor, Diagnostic, Editor, Language, Severity};
 
 /// Renders the tab.
 pub fn source(page: Page) -> View {

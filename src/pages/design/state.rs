@@ -10,9 +10,9 @@ use serde_json::Value;
 use wasm_bindgen::JsValue;
 
 use super::run::Run;
-use crate::draft::{Draft, WorkKey};
+use crate::platform::draft::{Draft, WorkKey};
+use crate::ui::widgets::{focus_on, is_focus_lost, reveal};
 use crate::ui::*;
-use crate::widgets::{focus_on, is_focus_lost, reveal};
 
 /// The delay between the last keystroke in the YAML and checking it.
 const DEBOUNCE_MS: u32 = 500;

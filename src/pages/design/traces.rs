@@ -6,9 +6,9 @@ use faultline_model::format;
 use faultline_system::report::{Span, Trace};
 
 use super::state::Page;
-use crate::plot::{Extent, Track};
+use crate::ui::plot::{Extent, Track};
+use crate::ui::widgets::{focus_on, reveal};
 use crate::ui::*;
-use crate::widgets::{focus_on, reveal};
 
 fn time(millis: f64) -> String {
     format::duration((millis * 1e3).round() as u64)

@@ -7,9 +7,10 @@
 use leptos::ev::{KeyboardEvent, keydown, message, pointerdown};
 use serde::Serialize;
 
+use crate::api;
 use crate::session::{Session, StepDirection};
+use crate::shell::keys;
 use crate::ui::*;
-use crate::{api, keys};
 
 /// The value of a `key` event. Its fields are those of the browser's `KeyboardEvent`.
 #[derive(Serialize)]

@@ -1,11 +1,11 @@
 //! A lesson's card on the home page.
 
-use faultline_lessons::{LearningPath, LessonEntry, Query, find_lesson, picture_file};
+use faultline_course::{LearningPath, LessonEntry, Query, find_lesson, picture_file};
 use faultline_model::{Body, Hue};
 use faultline_scene::{Face, art};
 
-use crate::language;
-use crate::progress::ProgressStore;
+use crate::platform::language;
+use crate::platform::progress::ProgressStore;
 use crate::ui::*;
 
 /// Phosphor's `check-circle`, on a 256×256 grid.

@@ -3,16 +3,15 @@
 use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, ScenarioError};
-use faultline_lessons::Labels;
+use faultline_course::Labels;
 use faultline_model::{Duration, NodeId, SystemVerdict, Time};
 use faultline_scene::{Banner, Casting, Clocks, Overlay, Part, Requirements, Staging, Tone, describe};
 use faultline_sim::{Action, Scenario, Timeline, system_verdict};
 
-use crate::playback;
-use crate::session::{Flow, Session, Speed};
+use crate::session::{Flow, Session, Speed, frame_loop};
 use crate::stage::{FreePlay, Stage};
+use crate::ui::widgets::{Icon, LazyPane, PaneFuture, lazy_from};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, PaneFuture, lazy_from};
 
 const PROTOCOL: &str = "raft";
 /// A seed with which [`FIRST_LEADER`], the server at the top, wins the first election.
@@ -93,7 +92,7 @@ fn render_stage() -> View {
         Ok(demo) => demo,
         Err(error) => return view! { <p class="lazy" role="alert">{error.to_string()}</p> },
     };
-    crate::checks::Evidence::provide(session);
+    crate::workbench::checks::Evidence::provide(session);
     session.set_details(false);
     session.config.update(|config| config.labels = labels());
     session.open(timeline);
@@ -103,7 +102,7 @@ fn render_stage() -> View {
         play.handle(&input);
         Flow::Continue
     });
-    playback::run();
+    frame_loop::run();
 
     let move_count = Memo::new(move |_| session.with_timeline(|it| it.interventions().len()).unwrap_or(0));
     let verdict = Memo::new(move |_| {

@@ -1,9 +1,9 @@
 //! The choice between the whole course and the short paths through it.
 
-use faultline_lessons::{LearningPath, LessonEntry, all_lessons, learning_paths};
+use faultline_course::{LearningPath, LessonEntry, all_lessons, learning_paths};
 
 use super::search::Search;
-use crate::progress::ProgressStore;
+use crate::platform::progress::ProgressStore;
 use crate::ui::*;
 
 /// Renders a button for each path. During a search, only those whose title matches are shown.

@@ -1,13 +1,13 @@
 //! Controls for exporting, importing and clearing the learner's progress.
 
-use faultline_lessons::Progress;
+use faultline_player::Progress;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
-use crate::exchange::{download, text_blob};
-use crate::progress::{ProgressError, ProgressStore, from_json, to_json};
+use crate::platform::exchange::{download, text_blob};
+use crate::platform::progress::{ProgressError, ProgressStore, from_json, to_json};
+use crate::ui::widgets::{FileButton, focus_on};
 use crate::ui::*;
-use crate::widgets::{FileButton, focus_on};
 
 const FILE_NAME: &str = "faultline-progress.json";
 /// Size limit for an imported file. Progress for the whole course takes tens of kilobytes.

@@ -1,12 +1,13 @@
 //! The way back into the course: the main button, the learner's progress and the questions to review.
 
-use faultline_lessons::{LearningPath, Progress, Review};
+use faultline_course::LearningPath;
+use faultline_player::{Progress, Review};
 
 use super::card::lesson_url;
 use crate::lesson::{ReviewHost, review_card};
-use crate::progress::{ProgressStore, today};
+use crate::platform::progress::{ProgressStore, today};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// Renders all three. A first visit has only the button.
 pub fn render(store: ProgressStore) -> View {

@@ -1,13 +1,13 @@
 //! The search box and the summary of its results.
 
-use faultline_lessons::{Chapter, Query, chapters};
+use faultline_course::{Chapter, Query, chapters};
 use leptos::ev;
 use wasm_bindgen::JsValue;
 use web_sys::KeyboardEvent;
 
-use crate::location::query_parameter;
+use crate::platform::location::query_parameter;
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The URL parameter that holds the search text.
 const PARAMETER: &str = "q";

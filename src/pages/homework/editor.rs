@@ -8,10 +8,10 @@ use web_sys::{File, HtmlInputElement};
 
 use super::listing::{Listing, Listings, with_listings};
 use super::{absolute, alert, assignment_url, link_problem, own, replace_url};
-use crate::location::query_parameter;
+use crate::platform::location::query_parameter;
+use crate::platform::visit;
+use crate::ui::widgets::{FileButton, Icon, focus_on};
 use crate::ui::*;
-use crate::visit;
-use crate::widgets::{FileButton, Icon, focus_on};
 
 /// The number of items from which the editor suggests drawing a subset. Smaller pools have at most three.
 const MIN_SUGGESTED_POOL: usize = 4;

@@ -8,9 +8,9 @@ use faultline_lab::exercise::Exercise;
 use faultline_lab::judge::Report;
 use js_sys::Date;
 
-use crate::lab::store_assigned_exercise;
+use crate::platform::lab::store_assigned_exercise;
+use crate::platform::worker::{LabError, LabWorker, PuzzleWorker};
 use crate::ui::*;
-use crate::worker::{LabError, LabWorker, PuzzleWorker};
 
 /// The shortest interval between updates of a large table, whose rendering would otherwise delay the grading.
 const REFRESH_INTERVAL_MS: f64 = 1_000.0;

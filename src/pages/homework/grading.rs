@@ -15,8 +15,8 @@ use super::{
     absolute, alert, assignment_url, link_problem, on_dropped_files, outcome_class, outcome_label,
     replace_url, save_file, to_vec,
 };
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The state of the page.
 #[derive(Clone, Copy)]

@@ -3,16 +3,16 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
+use faultline_course::{PuzzleEntry, find_lesson};
 use faultline_homework::{Assignment, Item};
 use faultline_lab::exercise::BUILTINS;
-use faultline_lessons::{PuzzleEntry, find_lesson};
 use faultline_system::Problem;
 
 use super::storage;
-use crate::language;
 use crate::lesson::read_json;
+use crate::platform::language;
+use crate::ui::widgets::{LazyPane, lazy_from};
 use crate::ui::*;
-use crate::widgets::{LazyPane, lazy_from};
 
 /// The description of an item, in the active language.
 #[derive(Clone, Debug, PartialEq)]

@@ -4,11 +4,11 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
+use faultline_course::{CompileError, Lesson, LessonPart};
 use faultline_homework::{Assignment, AssignmentError, Item};
 use faultline_lab::exercise::Exercise;
-use faultline_lessons::player::move_keys;
-use faultline_lessons::task::{Referee, Ruling};
-use faultline_lessons::{CompileError, Lesson, LessonPart};
+use faultline_player::player::move_keys;
+use faultline_player::task::{Referee, Ruling};
 use js_sys::Promise;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
@@ -17,8 +17,8 @@ use web_sys::File;
 use super::read_file;
 use crate::lesson::fetch_code;
 use crate::pages::custom::LessonCompiler;
+use crate::platform::worker::{LessonPurpose, LessonResponse};
 use crate::ui::*;
-use crate::worker::{LessonPurpose, LessonResponse};
 
 /// Compiles a puzzle in a worker, with a timeout. The error is a clause.
 pub async fn compile_puzzle(text: &str) -> Result<Lesson, String> {

@@ -2,18 +2,19 @@
 
 use std::rc::Rc;
 
+use faultline_course::{Lesson, LessonPart};
 use faultline_homework::{Answer, Assignment, Item, Mark, Outcome, StudentId, grade_puzzle, student_puzzle};
-use faultline_lessons::{Lesson, LessonPart};
 
 use super::own::compile_puzzle;
 use super::{assignment_url, navigate, storage};
+use crate::api;
 use crate::lesson::{self, AssignedPane};
-use crate::page_url::PageUrl;
+use crate::platform::page_url::PageUrl;
+use crate::platform::prerender;
 use crate::session::{Feature, Pane, SessionError, StartupOptions, use_session};
 use crate::shell::{self, Heading, Player};
+use crate::ui::widgets::{Icon, LazyPane, ThemeButton, lazy_from};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, ThemeButton, lazy_from};
-use crate::{api, prerender};
 
 /// The state shared by the components of the page.
 struct Assigned {
@@ -101,7 +102,7 @@ impl Assigned {
 }
 
 fn not_saved(reason: String) -> View {
-    request_animation_frame(|| crate::widgets::reveal(".homework-notice"));
+    request_animation_frame(|| widgets::reveal(".homework-notice"));
     let start_over = |_| {
         lesson::Place::forget();
         _ = window().location().reload();

@@ -2,18 +2,19 @@
 
 use std::rc::Rc;
 
+use faultline_course::{Lesson, LessonPart};
 use faultline_homework::{Mark, PlayedMove, Review, StudentId, grade_puzzle, played_moves, student_puzzle};
-use faultline_lessons::{Lesson, LessonPart};
 
 use super::own::compile_puzzle;
 use super::{outcome_class, outcome_label, storage};
+use crate::api;
 use crate::lesson::{self, ReviewPane};
-use crate::page_url::PageUrl;
+use crate::platform::page_url::PageUrl;
+use crate::platform::prerender;
 use crate::session::{Feature, Pane, SessionError, StartupOptions, use_session};
 use crate::shell::{self, Heading, Player};
+use crate::ui::widgets::{LazyPane, ThemeButton, lazy_from};
 use crate::ui::*;
-use crate::widgets::{LazyPane, ThemeButton, lazy_from};
-use crate::{api, prerender};
 
 /// An answer that has been replayed against its student's variant.
 struct Replayed {

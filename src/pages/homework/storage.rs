@@ -4,8 +4,8 @@
 
 use faultline_homework::{Answer, Assignment, Hints, Import, Item, StudentId, Submission};
 
-use crate::draft::WorkKey;
-use crate::lab::store_assigned_exercise;
+use crate::platform::draft::WorkKey;
+use crate::platform::lab::store_assigned_exercise;
 use crate::ui::*;
 
 /// The key of the ID that was entered last.

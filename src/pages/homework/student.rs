@@ -12,8 +12,8 @@ use super::{
     alert, assignment_url, link_problem, on_dropped_files, outcome_class, outcome_label, read_file,
     replace_url, save_file, storage,
 };
+use crate::ui::widgets::{FileButton, focus_on};
 use crate::ui::*;
-use crate::widgets::{FileButton, focus_on};
 
 /// The state of the page.
 #[derive(Clone, Copy)]

@@ -11,11 +11,11 @@ use leptos::ev::SubmitEvent;
 use super::markdown;
 use super::run_player::JudgedRun;
 use super::workspace::{Judging, Workspace};
-use crate::lab::way_back;
+use crate::platform::lab::way_back;
 use crate::session::{Feature, Session, SessionError};
 use crate::shell::CompactTransport;
+use crate::ui::widgets::reveal;
 use crate::ui::*;
-use crate::widgets::reveal;
 
 /// The number of lines of `console.log` output to show.
 const MAX_OUTPUT_LINES: usize = 3;

@@ -6,11 +6,11 @@ use leptos::ev::keydown;
 
 use super::workspace::{Judging, Workspace};
 use super::{completion, markdown, task};
-use crate::exchange::{download, text_blob, use_exchange};
+use crate::platform::exchange::{download, text_blob, use_exchange};
+use crate::platform::worker::LabError;
+use crate::ui::widgets::editor::{CodeEditor, Language};
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
-use crate::widgets::editor::{CodeEditor, Language};
-use crate::widgets::{Icon, focus_on};
-use crate::worker::LabError;
 
 pub fn view(workspace: Workspace) -> View {
     on_window(keydown, move |event| {

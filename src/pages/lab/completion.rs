@@ -1,7 +1,7 @@
 //! Completion for the node API. `docs/lab-api.md` has the full descriptions.
 
+use crate::ui::widgets::editor::{Completion, Completions, Cursor};
 use crate::ui::*;
-use crate::widgets::editor::{Completion, Completions, Cursor};
 
 /// The members of `node`: a snippet whose first word is the name, and a description.
 const NODE_MEMBERS: [(&str, &str); 15] = [

@@ -8,9 +8,9 @@ use wasm_bindgen::JsValue;
 
 use super::on_linked_run;
 use super::run_player::RunPlayer;
+use crate::platform::worker::LabError;
 use crate::session::{Feature, Session};
 use crate::ui::*;
-use crate::worker::LabError;
 
 /// Renders all the code in `run`, with an explanation of what it can do. None of it is executed.
 pub fn describe(run: &Run) -> View {

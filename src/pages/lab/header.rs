@@ -2,12 +2,12 @@
 
 use super::panels::Panel;
 use super::workspace::Workspace;
-use crate::lab::way_back;
-use crate::location::query_parameter;
+use crate::platform::lab::way_back;
+use crate::platform::location::query_parameter;
 use crate::session::{Feature, Pane};
 use crate::shell::Sheet;
+use crate::ui::widgets::{Icon, ThemeButton};
 use crate::ui::*;
-use crate::widgets::{Icon, ThemeButton};
 
 pub fn view(workspace: Workspace, sheet: RwSignal<Option<Sheet>>) -> View {
     let session = workspace.session;

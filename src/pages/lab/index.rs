@@ -7,10 +7,10 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
 use super::{CUSTOM, find_exercise, forward, markdown, on_linked_run};
-use crate::draft::{SavedWork, WorkKey};
-use crate::lab::store_custom_exercise;
+use crate::platform::draft::{SavedWork, WorkKey};
+use crate::platform::lab::store_custom_exercise;
+use crate::ui::widgets::{FileButton, SiteHeader};
 use crate::ui::*;
-use crate::widgets::{FileButton, SiteHeader};
 
 const MAX_FILE_BYTES: f64 = 256.0 * 1_024.0;
 const DRAWING_PX: u32 = 68;
@@ -63,7 +63,7 @@ pub fn view(warnings: &[String]) -> View {
 }
 
 fn language_notice() -> Option<View> {
-    crate::language::active()?;
+    crate::platform::language::active()?;
     Some(view! { <p class="site-notice">{tr!("The exercises are only available in English.")}</p> })
 }
 

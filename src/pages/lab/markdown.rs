@@ -1,10 +1,10 @@
 //! Renders Markdown as views. Exercise files are untrusted, so raw HTML is shown as text and links are validated.
 
-use faultline_lessons::Href;
+use faultline_course::Href;
 use leptos::html::Div;
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag as Markup};
 
-use crate::script;
+use crate::platform::script;
 use crate::ui::*;
 
 /// Elements nested deeper than this are flattened, because building a view is recursive.

@@ -2,21 +2,21 @@
 
 use std::rc::Rc;
 
+use faultline_course::Labels;
 use faultline_lab::exercise::Exercise;
 use faultline_lab::judge::{self, CodeError, Example, Failure, Step};
 use faultline_lab::{Config, Topology, inspect};
-use faultline_lessons::Labels;
-use faultline_lessons::pacing::{Pacing, PlaybackMode, Playhead};
-use faultline_lessons::player::Input;
+use faultline_player::pacing::{Pacing, PlaybackMode, Playhead};
+use faultline_player::player::Input;
 use faultline_scene::{Arrangement, Banner, Casting, Overlay, Requirements, Target, Tone, describe};
 use faultline_sim::{EventKind, InFlightMessage, Loss, Run, Timeline, VerdictView};
 
-use crate::exchange::use_exchange;
+use crate::platform::exchange::use_exchange;
+use crate::platform::worker::{LabError, LabWorker, empty_run, interpreter};
 use crate::session::{Feature, Flow, Session, SessionError, Severity, Speed, progress};
 use crate::stage::FreePlay;
+use crate::ui::widgets::editor::{Highlight, HighlightStyle};
 use crate::ui::*;
-use crate::widgets::editor::{Highlight, HighlightStyle};
-use crate::worker::{LabError, LabWorker, empty_run, interpreter};
 
 /// The time scale of a run that the learner drives, at which a message takes about a second.
 const FREE_PLAY_TIME_SCALE: f64 = 0.6;
@@ -194,7 +194,7 @@ impl RunPlayer {
 
     /// Calls `open` once the page can run JavaScript, and reports any error.
     fn with_interpreter(self, open: impl FnOnce() -> Result<(), SessionError> + 'static) {
-        crate::widgets::spawn_eager(Box::pin(async move {
+        widgets::spawn_eager(Box::pin(async move {
             let installed = interpreter::install().await.map_err(SessionError);
             if let Err(SessionError(reason)) = installed.and_then(|()| open()) {
                 self.session.notify(Severity::Warning, tr!("The run cannot be opened: {reason}."));

@@ -4,8 +4,8 @@ use super::markdown;
 use super::panels::Panel;
 use super::workspace::Workspace;
 use crate::session::Feature;
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
-use crate::widgets::{Icon, focus_on};
 
 pub fn goal(workspace: Workspace) -> View {
     let text = move || workspace.exercise.with(|exercise| markdown::blocks(translate(&exercise.goal)));
@@ -17,7 +17,7 @@ pub fn rules(workspace: Workspace) -> View {
     let description = move || {
         workspace.exercise.with(|exercise| {
             // A teacher's own exercise may be in any language.
-            let is_untranslated = crate::language::active().is_some()
+            let is_untranslated = crate::platform::language::active().is_some()
                 && faultline_lab::exercise::builtin(&exercise.slug).is_some();
             let stages = exercise.stages.iter().map(|stage| view! { <li>{translate(&stage.name).to_owned()}</li> });
             let lesson = exercise.lesson.as_deref().map(|lesson| {

@@ -11,13 +11,13 @@ use gloo_timers::callback::Timeout;
 use super::CUSTOM;
 use super::panels::Panel;
 use super::run_player::RunPlayer;
-use crate::draft::{Draft, WorkKey};
-use crate::location::query_parameter;
+use crate::platform::draft::{Draft, WorkKey};
+use crate::platform::location::query_parameter;
+use crate::platform::worker::{LabError, LabWorker, empty_run};
 use crate::session::{Feature, Pane, Session};
+use crate::ui::widgets::editor::{Diagnostic, Editor, Severity};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::editor::{Diagnostic, Editor, Severity};
-use crate::widgets::focus_on;
-use crate::worker::{LabError, LabWorker, empty_run};
 
 /// The pause in typing after which the code is checked for errors.
 const CHECK_DELAY_MS: u32 = 700;

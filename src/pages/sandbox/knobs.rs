@@ -6,8 +6,8 @@ use faultline_sim::Scenario;
 
 use super::Sandbox;
 use crate::session::{SessionError, use_session};
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
 
 /// Renders the controls for the run's seed, cluster size and knobs.
 #[component]

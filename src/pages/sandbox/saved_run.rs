@@ -7,10 +7,10 @@ use faultline_catalog as catalog;
 use faultline_sim::{BranchView, PlanState, Run, Timeline, link};
 use serde::{Deserialize, Serialize};
 
-use crate::exchange::yield_to_browser;
+use crate::platform::exchange::yield_to_browser;
+use crate::platform::visit::{self, Start};
 use crate::session::{Session, SessionError, Severity, Speed};
 use crate::ui::*;
-use crate::visit::{self, Start};
 
 /// The key of the saved run. `scripts/visit.js` uses it too.
 const KEY: &str = "run";

@@ -8,8 +8,8 @@ use faultline_check::minimize::minimal_history;
 
 use super::intervals::Intervals;
 use super::{Content, PageState, capitalize, to_sentence, verdict_heading, with_code_spans};
-use crate::history::ordering_exercise;
 use crate::ui::*;
+use crate::workbench::history::ordering_exercise;
 
 /// The maximum number of operations listed from a valid order.
 const MAX_LISTED: usize = 500;

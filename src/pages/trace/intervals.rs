@@ -4,7 +4,7 @@ use faultline_check::history::{History, Outcome};
 use faultline_check::manual_order::describe_action;
 use leptos::html::Div;
 
-use crate::plot::{Extent, Track};
+use crate::ui::plot::{Extent, Track};
 use crate::ui::*;
 
 /// The maximum number of operations drawn.

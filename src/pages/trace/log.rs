@@ -8,11 +8,11 @@ use faultline_trace::{Execution, LogFile, PRESETS, TestRun};
 use leptos::html::Div;
 
 use super::{PageState, test_run};
-use crate::checks::use_evidence;
-use crate::inspector::visible_rows;
 use crate::session::{Session, Target};
-use crate::spacetime::{Diagram, RunKind};
 use crate::ui::*;
+use crate::workbench::checks::use_evidence;
+use crate::workbench::inspector::visible_rows;
+use crate::workbench::spacetime::{Diagram, RunKind};
 
 /// The height of a row in the event list.
 const ROW_PX: f64 = 28.0;

@@ -13,10 +13,10 @@ use web_sys::{DataTransfer, File};
 
 use super::history::HistoryResult;
 use super::{Content, PageState, Source, to_sentence};
-use crate::checks::Violation;
-use crate::exchange::yield_to_browser;
+use crate::platform::exchange::yield_to_browser;
 use crate::session::Target;
 use crate::ui::*;
+use crate::workbench::checks::Violation;
 
 const MAX_FILE_MB: f64 = 128.0;
 /// The number of log events to parse between checks of the clock.

@@ -6,9 +6,9 @@ use faultline_model::format;
 use faultline_trace::{Span, Trace};
 use leptos::ev::KeyboardEvent;
 
-use crate::plot::{Extent, Track};
+use crate::ui::plot::{Extent, Track};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The maximum number of spans drawn, and of traces offered in the picker.
 const MAX_ROWS: usize = 1_000;

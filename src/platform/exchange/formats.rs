@@ -3,7 +3,7 @@
 use super::image::{capture_image, find_target, font_style};
 use super::save::{byte_blob, download, file_name, text_blob};
 use super::{Exchange, ExchangeStatus, embedded, events, run_file};
-use crate::page_url::share_link;
+use crate::platform::page_url::share_link;
 use crate::session::Session;
 use crate::ui::*;
 

@@ -6,8 +6,8 @@ use faultline_chunk::chunk;
 use faultline_sim::{Run, Timeline};
 
 use super::Exchange;
-use crate::lab::needs_consent;
-use crate::page_url::PageUrl;
+use crate::platform::lab::needs_consent;
+use crate::platform::page_url::PageUrl;
 use crate::session::Severity;
 use crate::ui::*;
 

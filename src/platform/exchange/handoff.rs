@@ -1,12 +1,12 @@
 //! Hands a run off to the lesson or sandbox page that can display it.
 
-use faultline_lessons::find_lesson;
+use faultline_course::find_lesson;
 use faultline_sim::Scenario;
 use web_sys::Storage;
 
 use super::incoming::RunSource;
 use super::{Exchange, json};
-use crate::page_url::PageKind;
+use crate::platform::page_url::PageKind;
 use crate::ui::*;
 
 /// The session storage key for the input to open. The value's first line is the input's name.

@@ -2,7 +2,7 @@
 //!
 //! The files are assembled by the script in `scripts/handout/`, which is loaded on first use.
 
-use faultline_lessons::{Chapter, find_lesson};
+use faultline_course::{Chapter, find_lesson};
 use js_sys::{Array, Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;

@@ -1,6 +1,6 @@
 //! Format detection for runs that the user drops, pastes or picks from a file.
 
-use faultline_lessons::runner::Screen;
+use faultline_player::runner::Screen;
 
 use super::embedded::{ImageError, extract_from_png, extract_from_svg, is_png};
 use crate::ui::*;

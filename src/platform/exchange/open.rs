@@ -12,7 +12,7 @@ use super::incoming::{MAX_BYTES, RunSource, encoded_run, recognize};
 use super::replay::{Replay, ReplayStatus, scenario_for_script};
 use super::run_file::{APP_VERSION, protocol_version};
 use super::{Exchange, ExchangeStatus, handoff, json, yield_to_browser};
-use crate::lab::{ask_for_consent, needs_consent};
+use crate::platform::lab::{ask_for_consent, needs_consent};
 use crate::ui::*;
 
 /// The number of events to replay before yielding to the browser.

@@ -3,8 +3,8 @@
 use leptos::html::Textarea;
 
 use super::{Exchange, ExportFormat, use_exchange, video};
+use crate::ui::widgets::{FileButton, focus_on, is_focus_lost};
 use crate::ui::*;
-use crate::widgets::{FileButton, focus_on, is_focus_lost};
 
 /// Renders the Save, Record and Open rows.
 #[component]

@@ -5,8 +5,8 @@ use wasm_bindgen::JsCast;
 use web_sys::DataTransfer;
 
 use super::{Exchange, ExchangeStatus, Recording, RecordingRequest, use_exchange};
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
 
 /// The status bar. Also opens anything that is dropped or pasted on the page.
 #[component]

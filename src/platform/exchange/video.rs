@@ -12,8 +12,8 @@ use web_sys::{BlobEvent, HtmlCanvasElement, MediaRecorder, MediaRecorderOptions}
 use super::image::{capture_image, find_target, font_style};
 use super::save::{blob_from_parts, download, file_name};
 use super::{Exchange, Recording, RecordingRequest};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The interval between frames.
 const FRAME_INTERVAL_MS: f64 = 80.0;

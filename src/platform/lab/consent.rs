@@ -5,7 +5,7 @@
 
 use faultline_sim::{Run, Scenario, link};
 
-use crate::location::page_id;
+use crate::platform::location::page_id;
 use crate::ui::*;
 
 /// The path under `embed/` of the lab's embed.

@@ -1,6 +1,6 @@
 //! Teachers' exercise files, kept in local storage. Every access may fail.
 
-use crate::location::query_parameter;
+use crate::platform::location::query_parameter;
 use crate::ui::*;
 
 /// The storage key for the text of a teacher's exercise file.

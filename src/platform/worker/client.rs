@@ -170,7 +170,7 @@ fn spawn_worker() -> Option<Worker> {
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
     // The worker reads its name to load the same message catalog as the page.
-    options.set_name(crate::language::active().unwrap_or("en"));
+    options.set_name(crate::platform::language::active().unwrap_or("en"));
     Worker::new_with_options(&script.src(), &options).ok()
 }
 

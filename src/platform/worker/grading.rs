@@ -6,8 +6,8 @@ use std::rc::Rc;
 
 use faultline_catalog as catalog;
 use faultline_chunk::chunk;
+use faultline_course::{Lesson, LessonPart};
 use faultline_homework::{Item, Mark, Task, grade_design, grade_puzzle};
-use faultline_lessons::{Lesson, LessonPart};
 
 use super::client::{WorkerTask, start_task};
 use super::lessons::{self, fetch_text};
@@ -87,7 +87,10 @@ async fn load_puzzle(Task { item, file, answer, .. }: &Task) -> Result<Rc<Lesson
 
 async fn fetch(url: &str) -> Result<Lesson, String> {
     let json = js_sys::JSON::parse(&fetch_text(url).await?);
-    Ok(json.ok().and_then(|json| crate::json::from_value(&json)).ok_or(tr!("the file is damaged"))?)
+    Ok(json
+        .ok()
+        .and_then(|json| crate::platform::json::from_value(&json))
+        .ok_or(tr!("the file is damaged"))?)
 }
 
 async fn compile(source: &str) -> Result<Lesson, String> {

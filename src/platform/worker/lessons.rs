@@ -6,9 +6,10 @@ use std::sync::OnceLock;
 
 use faultline_catalog as catalog;
 use faultline_chunk::chunk;
-use faultline_lessons::authoring::{Analysis, Analyzer};
-use faultline_lessons::check::Checker;
-use faultline_lessons::{chapters, compile_all, glossary, init_outline, init_presentations, runner};
+use faultline_course::authoring::{Analysis, Analyzer};
+use faultline_course::{chapters, compile_all, glossary, init_outline, init_presentations};
+use faultline_player::runner;
+use faultline_verify::Checker;
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -21,7 +22,7 @@ static REFERENCES: OnceLock<[String; 2]> = OnceLock::new();
 
 thread_local! {
     /// Remembers what succeeded in the previous version of the lesson being edited.
-    static ANALYZER: RefCell<Analyzer> = RefCell::default();
+    static ANALYZER: RefCell<Analyzer> = RefCell::new(Analyzer::new(runner::dry_run));
 }
 
 /// A lesson compilation in progress.

@@ -1,9 +1,8 @@
 //! The messages exchanged between the page and the worker.
 
 use faultline_check::{Bounds, Forecast};
+use faultline_course::authoring::Analysis;
 use faultline_experiments::Report;
-use faultline_lessons::authoring::Analysis;
-use faultline_lessons::check;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
@@ -75,7 +74,7 @@ pub enum LessonResponse {
     Analyzed(Box<Analysis>),
     /// The number of completed check steps and the total.
     Checking(usize, usize),
-    Checked(check::Report),
+    Checked(faultline_verify::Report),
 }
 
 /// A request to run an experiment.

@@ -24,8 +24,10 @@ chunk! { search: fn load_server() -> fn() { listen } }
 /// Handles requests until the page terminates the worker.
 pub fn serve() {
     wasm_bindgen_futures::spawn_local(async {
-        crate::language::install(&js_sys::global().unchecked_into::<DedicatedWorkerGlobalScope>().name())
-            .await;
+        crate::platform::language::install(
+            &js_sys::global().unchecked_into::<DedicatedWorkerGlobalScope>().name(),
+        )
+        .await;
         match load_server().await {
             Ok(serve) => serve(),
             Err(error) => post_failure(&error.to_string()),

@@ -4,8 +4,8 @@ use std::fmt::Write;
 
 use qrcodegen::QrCodeEcc;
 
-use crate::language;
-use crate::page_url::page_link;
+use crate::platform::language;
+use crate::platform::page_url::page_link;
 use crate::session::Session;
 use crate::ui::*;
 

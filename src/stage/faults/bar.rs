@@ -1,14 +1,14 @@
 //! The toolbar above the stage, with the available fault tools and a summary of the run.
 
 use faultline_chunk::ChunkFuture;
-use faultline_lessons::Verb;
+use faultline_course::Verb;
 use faultline_model::{Kind, SortedSet};
 use faultline_sim::Action;
 
 use super::tools::Tool;
 use crate::session::{Session, use_session};
+use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
-use crate::widgets::{LazyPane, lazy};
 
 /// Renders the toolbar and, below it, the open tool.
 #[component]

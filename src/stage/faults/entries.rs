@@ -3,13 +3,13 @@
 mod network;
 mod node;
 
+use faultline_course::Verb;
 use faultline_i18n::tr;
-use faultline_lessons::Verb;
 use faultline_sim::{Action, AnyWorld, WorldView};
 
 use super::form::Form;
 use crate::session::{StageConfig, Target};
-use crate::widgets::Icon;
+use crate::ui::widgets::Icon;
 
 /// A menu entry.
 #[derive(Clone, Debug, PartialEq)]
@@ -222,7 +222,7 @@ mod tests {
                 let MenuAction::OpenForm(form) = entry.action else {
                     continue;
                 };
-                let values = crate::faults::fields::Values::from_fields(&form.fields(&view));
+                let values = crate::stage::faults::fields::Values::from_fields(&form.fields(&view));
                 let mut fork = world.fork();
                 for action in form.parse(&values, &view).unwrap() {
                     fork.apply(&action).unwrap();

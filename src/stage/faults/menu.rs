@@ -12,8 +12,8 @@ use super::form::{Form, sync_operation_fields};
 use super::form_view::FormView;
 use super::{MenuAnchor, target_id};
 use crate::session::{Session, Severity, Target, use_session};
+use crate::ui::widgets::{Icon, LazyPane, MenuBox, focus_first, focus_on, is_focus_lost, lazy};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, MenuBox, focus_first, focus_on, is_focus_lost, lazy};
 
 /// Renders the open menu, if any.
 #[component]

@@ -7,8 +7,8 @@ use super::form::Form;
 use super::menu::render_form;
 use super::workload;
 use crate::session::{Session, use_session};
+use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::widgets::Icon;
 
 /// A toolbar tool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -3,7 +3,7 @@
 use faultline_model::text::write_csv_row;
 use leptos::html::Div;
 
-use crate::exchange::{capture_image, download, text_blob};
+use crate::platform::exchange::{capture_image, download, text_blob};
 use crate::session::Session;
 use crate::ui::*;
 

@@ -1,6 +1,6 @@
 //! The header of the pages that have no stage.
 
-use faultline_lessons::SITE_LINKS;
+use faultline_course::SITE_LINKS;
 
 use super::ThemeButton;
 use crate::ui::*;

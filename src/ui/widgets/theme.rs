@@ -1,7 +1,7 @@
 //! The color theme, taken from the URL, the saved preference or the system setting, in that order.
 
 use super::Icon;
-use crate::page_url::Theme;
+use crate::platform::page_url::Theme;
 use crate::ui::*;
 
 const STORAGE_KEY: &str = "faultline-theme";

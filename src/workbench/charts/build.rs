@@ -7,7 +7,7 @@ use faultline_sim::{EventKind, Events, Load, Operation};
 
 use super::chart::{Axis, Chart, Lane, Point, Unit};
 use super::recorder::{Measurement, Recorder};
-use crate::plot::{Mark, Table};
+use crate::ui::plot::{Mark, Table};
 
 /// The maximum number of time windows and of histogram buckets.
 const MAX_WINDOWS: usize = 56;

@@ -3,7 +3,7 @@
 use faultline_i18n::{msg, tr};
 use faultline_model::{Time, format, format_decimal, sort};
 
-use crate::plot::{Mark, Table};
+use crate::ui::plot::{Mark, Table};
 
 /// The unit of a chart's values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

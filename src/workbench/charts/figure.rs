@@ -7,9 +7,9 @@ use leptos::html::Div;
 
 use super::Panel;
 use super::chart::{Axis, Chart, Lane};
-use crate::exchange::file_name;
-use crate::plot::{Axes, Domain, Layout, Margins, Plot, Series, Style, Table, Toolbar};
+use crate::platform::exchange::file_name;
 use crate::session::Session;
+use crate::ui::plot::{Axes, Domain, Layout, Margins, Plot, Series, Style, Table, Toolbar};
 use crate::ui::*;
 
 /// The maximum number of table rows on the page. The CSV export has no limit.

@@ -4,8 +4,8 @@ use faultline_check::{Bounds, default_requests};
 use faultline_i18n::{msg, tr, translate};
 use faultline_sim::{AnyWorld, link};
 
+use crate::platform::worker::SearchRequest;
 use crate::session::Session;
-use crate::worker::SearchRequest;
 
 /// A configurable limit on a search.
 pub struct Budget {

@@ -12,9 +12,9 @@ use faultline_sim::{Event, EventKind, LastChange, Operation, Timeline, VerdictVi
 
 use super::verdict_history::VerdictHistory;
 use crate::session::{Session, Target};
+use crate::ui::widgets::event_chain::ChainItem;
+use crate::ui::widgets::{focus_on, when_fetched};
 use crate::ui::*;
-use crate::widgets::event_chain::ChainItem;
-use crate::widgets::{focus_on, when_fetched};
 
 /// The nodes, events and messages to highlight.
 #[derive(Clone, Debug, Default, PartialEq)]

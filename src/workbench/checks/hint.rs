@@ -1,9 +1,9 @@
 //! A hint such as "You are 3 steps from a violation", found by searching from the cursor.
 
 use super::budget::Budgets;
+use crate::platform::worker::{self, Finding, SearchEnd, SearchProgress, SearchReport, WorkerTask};
 use crate::session::{Session, use_session};
 use crate::ui::*;
-use crate::worker::{self, Finding, SearchEnd, SearchProgress, SearchReport, WorkerTask};
 
 /// The progress or result of a hint's search.
 #[derive(Clone, Debug, PartialEq)]

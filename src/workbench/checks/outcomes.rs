@@ -2,8 +2,8 @@
 
 use super::search_form::format_stats;
 use super::search_panel::{Outcome, SearchPanel, summarize};
+use crate::platform::worker::SearchEnd;
 use crate::ui::*;
-use crate::worker::SearchEnd;
 
 /// Renders the search results, newest first.
 #[component]

@@ -4,9 +4,9 @@ use faultline_model::format;
 
 use super::budget::{BUDGETS, Budget, MAX_MEMORY_MIB};
 use super::search_panel::{SearchPanel, SearchStatus};
+use crate::platform::worker::SearchStats;
 use crate::session::use_session;
 use crate::ui::*;
-use crate::worker::SearchStats;
 
 /// Renders the search form and the progress of the running search.
 #[component]

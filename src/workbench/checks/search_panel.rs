@@ -5,10 +5,10 @@ use faultline_model::KnobKind;
 use faultline_sim::link;
 
 use super::budget::Budgets;
+use crate::platform::worker::{self, SearchEnd, SearchProgress, SearchReport, SearchStats, WorkerTask};
 use crate::session::{Session, SessionError, Severity};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
-use crate::worker::{self, SearchEnd, SearchProgress, SearchReport, SearchStats, WorkerTask};
 
 /// The status of the search.
 #[derive(Clone, Debug, PartialEq)]

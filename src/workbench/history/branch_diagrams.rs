@@ -9,9 +9,9 @@ use leptos::ev;
 use leptos::html::Div;
 
 use crate::session::Session;
-use crate::spacetime::{DiagramModel, Drawing, Frame};
+use crate::ui::widgets::hue_attr;
 use crate::ui::*;
-use crate::widgets::hue_attr;
+use crate::workbench::spacetime::{DiagramModel, Drawing, Frame};
 
 /// The width of the name column.
 const GUTTER_PX: f64 = 58.0;

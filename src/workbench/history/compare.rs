@@ -7,9 +7,9 @@ use faultline_sim::{BranchView, Comparison, NodeView, Timeline, VerdictView};
 
 use super::branch_diagrams::{BranchPair, render_diagrams};
 use crate::session::{Session, use_session};
-use crate::spacetime::DiagramModel;
-use crate::transport::fork_origin;
 use crate::ui::*;
+use crate::workbench::spacetime::DiagramModel;
+use crate::workbench::transport::fork_origin;
 
 /// The comparison of two branches, formatted for display.
 #[derive(Clone, Debug, PartialEq)]

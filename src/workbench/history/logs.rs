@@ -7,12 +7,12 @@ use faultline_model::{NodeId, format, sort_by_key};
 use faultline_sim::{LogLine, MergedLog, Timeline};
 use leptos::html::Div;
 
-use crate::checks::use_evidence;
-use crate::inspector::visible_rows;
 use crate::session::{Session, Target, use_session};
+use crate::ui::widgets::event_chain::select;
+use crate::ui::widgets::preserve_focus;
 use crate::ui::*;
-use crate::widgets::event_chain::select;
-use crate::widgets::preserve_focus;
+use crate::workbench::checks::use_evidence;
+use crate::workbench::inspector::visible_rows;
 
 /// The row height for mouse input and for touch input.
 const ROW_PX: f64 = 26.0;

@@ -12,15 +12,15 @@ use faultline_check::manual_order::{
 use faultline_check::minimize::minimal_conflict;
 use faultline_check::spec::Model;
 use faultline_chunk::chunk;
-use faultline_lessons::player::linearization_points;
 use faultline_model::Hue;
+use faultline_player::player::linearization_points;
 use faultline_scene::{Face, art};
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use wasm_bindgen::JsCast;
 
 use crate::session::{Session, use_session};
+use crate::ui::widgets::{hue_attr, when_fetched};
 use crate::ui::*;
-use crate::widgets::{hue_attr, when_fetched};
 
 /// The minimum distance between a point and the ends of its operation, in events.
 const POINT_MARGIN: f64 = 0.06;
@@ -56,7 +56,7 @@ pub fn OrderingExercise() -> impl IntoView {
         let operations = untrack(|| session.with_timeline(|timeline| timeline.world().history()))?;
         simplify(&History::from_run(&operations).ok()?).ok()
     });
-    let on_solved = Callback::new(move |()| _ = session.send(faultline_lessons::player::Input::Ordered));
+    let on_solved = Callback::new(move |()| _ = session.send(faultline_player::player::Input::Ordered));
     move || {
         history
             .get()

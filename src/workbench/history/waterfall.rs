@@ -5,12 +5,12 @@ use faultline_model::{Cast, format};
 use faultline_sim::{Operation, SpanKind, Timeline, TraceRoot, TraceSpan, is_logged, trace};
 use leptos::ev;
 
-use crate::checks::use_evidence;
-use crate::plot::{Extent, Track};
 use crate::session::{Session, Target, use_session};
+use crate::ui::plot::{Extent, Track};
+use crate::ui::widgets::event_chain::select;
+use crate::ui::widgets::{focus_on, hue_attr};
 use crate::ui::*;
-use crate::widgets::event_chain::select;
-use crate::widgets::{focus_on, hue_attr};
+use crate::workbench::checks::use_evidence;
 
 /// The maximum number of spans drawn.
 const MAX_SPANS: usize = 400;
@@ -212,7 +212,7 @@ fn tree(session: Session, bars: Vec<Bar>) -> View {
     let len = bars.len();
     let items = bars.into_iter().enumerate().map(|(row, bar)| item(session, row, bar)).collect_view();
     let on_key_down = move |event: ev::KeyboardEvent| {
-        let current = crate::widgets::focused_index("data-span").unwrap_or(0);
+        let current = widgets::focused_index("data-span").unwrap_or(0);
         let next = match event.key().as_str() {
             "ArrowDown" => (current + 1).min(len.saturating_sub(1)),
             "ArrowUp" => current.saturating_sub(1),

@@ -7,9 +7,9 @@ use leptos::html::Div;
 
 use super::scroll::{scroll_to_reveal, visible_rows};
 use crate::session::{Session, Target, use_session};
+use crate::ui::widgets::event_chain::select;
+use crate::ui::widgets::{focus_on, preserve_focus};
 use crate::ui::*;
-use crate::widgets::event_chain::select;
-use crate::widgets::{focus_on, preserve_focus};
 
 /// The row height. Must match `style/inspector.css`.
 const ROW_PX: f64 = 62.0;

@@ -6,8 +6,8 @@ use faultline_sim::{
 };
 
 use crate::session::Session;
+use crate::ui::widgets::event_chain::{self, ChainItem};
 use crate::ui::*;
-use crate::widgets::event_chain::{self, ChainItem};
 
 /// The maximum number of effects listed.
 const MAX_EFFECTS: usize = 20;

@@ -5,8 +5,8 @@ use faultline_sim::{InFlightMessage, Row, rows};
 
 use super::lifecycle::{self, MessageDetails};
 use crate::session::{Session, Target, use_session};
+use crate::ui::widgets::hue_attr;
 use crate::ui::*;
-use crate::widgets::hue_attr;
 
 /// The maximum number of messages listed. The diagram is better suited to larger numbers.
 const MAX_LISTED: usize = 120;

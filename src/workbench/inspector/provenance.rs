@@ -6,8 +6,8 @@ use faultline_model::NodeId;
 use faultline_sim::{FieldOrigin, LastChange, Timeline};
 
 use crate::session::Session;
+use crate::ui::widgets::event_chain::{self, ChainItem};
 use crate::ui::*;
-use crate::widgets::event_chain::{self, ChainItem};
 
 const MAX_VALUE_CHARS: usize = 48;
 

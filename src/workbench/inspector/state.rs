@@ -4,9 +4,9 @@ use faultline_model::{NodeId, Time, format};
 use faultline_sim::{NodeView, OutlineRow, Row, Status, TextRun};
 
 use super::provenance::provenance_panel;
-use crate::checks::Summary;
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
+use crate::workbench::checks::Summary;
 
 /// With more nodes than this, the node picker uses a drop-down instead of buttons.
 const MAX_BUTTONS: usize = 9;

@@ -7,9 +7,9 @@ use faultline_sim::{
 };
 
 use crate::session::{Session, Target, use_session};
+use crate::ui::widgets::event_chain::{self, ChainItem};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::event_chain::{self, ChainItem};
-use crate::widgets::focus_on;
 
 /// The maximum number of effects listed.
 const MAX_EFFECTS: usize = 40;

@@ -5,9 +5,9 @@ use faultline_sim::script::{Command, Script};
 use faultline_sim::{Chaos, FaultKind as Fault};
 
 use super::{PlanForm, Planner};
-use crate::faults::{Field, FormView, Preview, Values, to_sentence};
+use crate::stage::faults::{Field, FormView, Preview, Values, to_sentence};
+use crate::ui::widgets::{Icon, focus_first, focus_on};
 use crate::ui::*;
-use crate::widgets::{Icon, focus_first, focus_on};
 
 /// Renders the editor's buttons and the active form.
 pub fn view(planner: Planner) -> View {

@@ -6,8 +6,8 @@ use leptos::html::Div;
 use wasm_bindgen::JsCast;
 
 use super::Planner;
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
-use crate::widgets::{Icon, focus_on};
 
 /// A pointer that moves less than this is clicking, not dragging.
 const DRAG_THRESHOLD_PX: f64 = 4.0;

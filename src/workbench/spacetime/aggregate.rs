@@ -182,7 +182,7 @@ mod tests {
     use faultline_sim::{Event, EventKind, Loss};
 
     use super::*;
-    use crate::spacetime::drawing::ArrowStyle;
+    use crate::workbench::spacetime::drawing::ArrowStyle;
 
     /// Builds a trace in which S1 pings S2 and S3 once per round. Every tenth ping to S3 is lost.
     fn sample(rounds: u32) -> Trace {

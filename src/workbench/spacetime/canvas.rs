@@ -10,8 +10,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, CssStyleDeclaration, Element, Path2d};
 
 use super::drawing::{Drawing, Stroke};
+use crate::ui::widgets::{hue_attr, use_theme};
 use crate::ui::*;
-use crate::widgets::{hue_attr, use_theme};
 
 /// The maximum canvas area. Larger drawings are rendered below the screen's resolution.
 const MAX_PIXELS: f64 = 12e6;

@@ -4,8 +4,8 @@ use super::axis::Axis;
 use super::model::DiagramModel;
 use super::state::{DiagramState, RunKind};
 use crate::session::{Session, Target};
+use crate::ui::widgets::hue_attr;
 use crate::ui::*;
-use crate::widgets::hue_attr;
 
 /// The diagram's toolbar.
 #[component]

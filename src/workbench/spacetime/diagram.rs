@@ -23,10 +23,10 @@ use super::lanes::{HeaderState, LaneHeaders};
 use super::model::DiagramModel;
 use super::state::{DiagramState, RunKind};
 use super::svg::{AxisTicks, HiddenLabels, Lanes, Names, Strokes};
-use crate::checks::{Highlights, use_evidence};
 use crate::session::Session;
+use crate::ui::widgets::hue_attr;
 use crate::ui::*;
-use crate::widgets::hue_attr;
+use crate::workbench::checks::{Highlights, use_evidence};
 
 /// The space-time diagram of the session's run.
 #[component]

@@ -7,10 +7,10 @@ use super::geometry::Frame;
 use super::lanes::LaneLayout;
 use super::model::DiagramModel;
 use super::trace::{Dot, Mark, Trace};
-use crate::checks::use_evidence;
 use crate::session::Session;
+use crate::ui::widgets::preserve_focus;
 use crate::ui::*;
-use crate::widgets::preserve_focus;
+use crate::workbench::checks::use_evidence;
 
 /// The maximum number of buttons in the DOM. Dense windows get buttons only near the cursor or focus.
 const MAX_BUTTONS: usize = 240;

@@ -5,8 +5,8 @@ use leptos::ev;
 
 use super::geometry::{BOTTOM_PX, MAX_GAP_PX, MIN_GAP_PX, TOP_PX};
 use crate::session::{Session, Target};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::widgets::focus_on;
 
 /// The height of a folded lane.
 const FOLDED_PX: f64 = 15.0;

@@ -7,8 +7,8 @@ use faultline_model::{NodeId, Time};
 use super::axis::Axis;
 use super::drawing::Drawing;
 use super::geometry::{Frame, NETWORK_Y_PX, tick_step, ticks};
+use crate::ui::widgets::hue_attr;
 use crate::ui::*;
-use crate::widgets::hue_attr;
 
 /// The strokes of a drawing in paint order. Empty for large drawings, which go on a canvas instead.
 #[component]

@@ -4,8 +4,8 @@ use faultline_sim::BranchView;
 use leptos::ev;
 
 use crate::session::{LowerTab, Session, use_session};
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
-use crate::widgets::{Icon, focus_on};
 
 /// Returns the branch that branch `index` diverged from.
 ///

@@ -1,4 +1,4 @@
-//! Bundles `scripts/modules/`, the JavaScript that the app imports on demand (see `src/script.rs`).
+//! Bundles `scripts/modules/`, the JavaScript that the app imports on demand (see `src/platform/script.rs`).
 
 use std::path::Path;
 use std::process::Stdio;

@@ -12,14 +12,26 @@ use crate::web;
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The files and directories that the site is built from.
-const SOURCES: &[&str] =
-    &["Cargo.toml", "assets", "crates", "docs", "index.html", "locales", "scripts", "src", "style", "xtask"];
+const SOURCES: &[&str] = &[
+    "Cargo.toml",
+    "assets",
+    "content",
+    "crates",
+    "docs",
+    "index.html",
+    "locales",
+    "scripts",
+    "src",
+    "style",
+    "xtask",
+];
 
 /// The sources that only the page generator reads, so that changing them needs no compilation.
-const PAGE_SOURCES: &[&str] = &["crates/lessons/content", "docs", "locales", "scripts", "style"];
+const PAGE_SOURCES: &[&str] = &["content", "docs", "locales", "scripts", "style"];
 
 /// The exceptions among those, which are compiled in.
-const COMPILED_SOURCES: &[&str] = &["crates/lessons/content/plan.txt", "docs/lab-api.md"];
+const COMPILED_SOURCES: &[&str] =
+    &["content/exercises", "content/plan.txt", "content/problems", "docs/lab-api.md"];
 
 /// The modification time of each source file, by its path within the repository.
 pub type Snapshot = BTreeMap<PathBuf, SystemTime>;
@@ -104,12 +116,9 @@ mod tests {
             required_rebuild(&old, &new)
         };
         assert_eq!(after_saving(&[]), None);
-        assert_eq!(
-            after_saving(&["style/tokens.css", "crates/lessons/content/new.md"]),
-            Some(Rebuild::Pages)
-        );
+        assert_eq!(after_saving(&["style/tokens.css", "content/new.md"]), Some(Rebuild::Pages));
         assert_eq!(after_saving(&["style/tokens.css", "src/main.rs"]), Some(Rebuild::Everything));
-        assert_eq!(after_saving(&["crates/lessons/content/plan.txt"]), Some(Rebuild::Everything));
+        assert_eq!(after_saving(&["content/plan.txt"]), Some(Rebuild::Everything));
         assert_eq!(required_rebuild(&old, &Snapshot::new()), Some(Rebuild::Everything));
         assert!(old.contains_key(Path::new("style/tokens.css")));
         assert!(!old.contains_key(Path::new("crates/protocols/tests/all/main.rs")));

@@ -114,7 +114,7 @@ mod tests {
     fn course_tests_exist() -> Result<()> {
         for (file, function) in COURSE_TESTS.iter().filter_map(|test| test.split_once("::")) {
             assert!(
-                mentions(&root().join(format!("crates/lessons/tests/all/{file}.rs")), function)?,
+                mentions(&root().join(format!("crates/verify/tests/all/{file}.rs")), function)?,
                 "{function}"
             );
         }

@@ -39,7 +39,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
         ],
     ),
     (
-        "faultline-lessons",
+        "faultline-course",
         &[
             "faultline-i18n",
             "faultline-model",
@@ -49,6 +49,32 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "faultline-scene",
             "faultline-system",
             "faultline-experiments",
+        ],
+    ),
+    (
+        "faultline-player",
+        &[
+            "faultline-i18n",
+            "faultline-model",
+            "faultline-sim",
+            "faultline-catalog",
+            "faultline-check",
+            "faultline-scene",
+            "faultline-course",
+        ],
+    ),
+    (
+        "faultline-verify",
+        &[
+            "faultline-i18n",
+            "faultline-model",
+            "faultline-sim",
+            "faultline-catalog",
+            "faultline-check",
+            "faultline-scene",
+            "faultline-experiments",
+            "faultline-course",
+            "faultline-player",
         ],
     ),
     (
@@ -63,7 +89,8 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "faultline-sim",
             "faultline-catalog",
             "faultline-check",
-            "faultline-lessons",
+            "faultline-course",
+            "faultline-player",
             "faultline-lab",
             "faultline-system",
         ],
@@ -91,7 +118,9 @@ const LIBRARIES: &[&str] = &[
     "faultline-chunk",
     "faultline-markup",
     "faultline-catalog",
-    "faultline-lessons",
+    "faultline-course",
+    "faultline-player",
+    "faultline-verify",
     "faultline-lab",
     "faultline-homework",
     "faultline-maelstrom",
@@ -232,7 +261,7 @@ mod tests {
         assert_eq!(finding_count("faultline-sim", "crates/sim/Cargo.toml", &["serde", "faultline-model"]), 0);
         assert_eq!(finding_count("faultline-model", "crates/model/Cargo.toml", &["faultline-sim"]), 1);
         assert_eq!(finding_count("faultline-sim", "crates/sim/Cargo.toml", &["faultline-protocols"]), 1);
-        assert_eq!(finding_count("faultline-lessons", "crates/lessons/Cargo.toml", &["faultline"]), 1);
+        assert_eq!(finding_count("faultline-course", "crates/course/Cargo.toml", &["faultline"]), 1);
     }
 
     #[test]

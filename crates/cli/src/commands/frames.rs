@@ -5,11 +5,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use faultline_lessons::frames::{self, DefectGroup};
-use faultline_lessons::player::{Still, rehearse, rehearse_quiz};
-use faultline_lessons::{Lesson, content, plain_text};
+use faultline_course::{Lesson, content, plain_text};
 use faultline_model::text::escape;
+use faultline_player::player::{Still, rehearse, rehearse_quiz};
 use faultline_scene::{Frame, WINDOWS, Window};
+use faultline_verify::frames::{self, DefectGroup};
 use miette::{IntoDiagnostic, Result, WrapErr, miette};
 use serde::Serialize;
 

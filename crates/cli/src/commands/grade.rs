@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use faultline_course::{Lesson, compile, content};
 use faultline_homework::{
     Assignment, FilledRoster, Gradebook, Item, Mark, Roster, Status, SubmissionError, Task, Titles,
     grade_design, grade_exercise, grade_puzzle, gradescope,
 };
 use faultline_lab::exercise::builtin;
-use faultline_lessons::{Lesson, compile, content};
 use faultline_system::Problem;
 use miette::{IntoDiagnostic, Result, WrapErr, miette};
 use serde_json::json;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use faultline_lessons::{Lesson, chapters, content};
+use faultline_course::{Lesson, chapters, content};
 use miette::{IntoDiagnostic, Result};
 use serde::Serialize;
 
@@ -49,6 +49,6 @@ fn summarize(lesson: &Lesson) -> LessonSummary<'_> {
         protocol: &lesson.protocol,
         steps: lesson.steps.len(),
         goals: lesson.steps.iter().map(|step| step.goals.len()).sum(),
-        kinds: lesson.steps.iter().map(faultline_lessons::Step::kind).collect(),
+        kinds: lesson.steps.iter().map(faultline_course::Step::kind).collect(),
     }
 }

@@ -3,10 +3,10 @@
 use std::fmt::Write;
 use std::path::PathBuf;
 
-use faultline_lessons::check::{Checker, Finding};
-use faultline_lessons::player::move_keys;
-use faultline_lessons::task::generate_variants;
-use faultline_lessons::{Lesson, Puzzle, Variant, content};
+use faultline_course::{Lesson, Puzzle, Variant, content};
+use faultline_player::player::move_keys;
+use faultline_player::task::generate_variants;
+use faultline_verify::{Checker, Finding};
 use miette::{IntoDiagnostic, Result, WrapErr, miette};
 use serde::Serialize;
 

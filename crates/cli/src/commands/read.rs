@@ -1,6 +1,6 @@
 //! `faultline read`: prints everything that a learner reads in a lesson.
 
-use faultline_lessons::transcript;
+use faultline_verify::transcript;
 use miette::{IntoDiagnostic, Result};
 
 use super::verify::load_lesson;

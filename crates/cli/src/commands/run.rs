@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use faultline_catalog as catalog;
-use faultline_lessons::content::{self, LessonFile};
+use faultline_course::content::{self, LessonFile};
 use faultline_model::{Duration, Time};
 use faultline_sim::{
     Chaos, MAX_EVENTS, Run, RunFile, Scenario, Script, ScriptError, ScriptFailure, Timeline,

@@ -1,6 +1,6 @@
 //! `faultline translate`: prints the PO file for translating a lesson.
 
-use faultline_lessons::{Translation, content};
+use faultline_course::{Translation, content};
 use miette::{IntoDiagnostic, Result};
 
 use super::verify::load_lesson;

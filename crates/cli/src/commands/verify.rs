@@ -1,7 +1,7 @@
 //! `faultline verify`: runs the automated lesson checks.
 
-use faultline_lessons::check::{self, Checker, Positions, Report};
-use faultline_lessons::{Lesson, compile_all, content};
+use faultline_course::{Lesson, compile_all, content};
+use faultline_verify::{Checker, Positions, Report};
 use miette::{IntoDiagnostic, Result, miette};
 
 use crate::outcome::{Outcome, print, print_json};
@@ -44,7 +44,7 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     }
     let check_lesson = |lesson: &Lesson| {
         if !lesson.is_outage() && incidents.iter().any(|incident| incident.slug == lesson.slug) {
-            return check::check_frames(lesson);
+            return faultline_verify::check_frames(lesson);
         }
         let mut checker = Checker::new(lesson.clone());
         if let Some(step) = args.step {

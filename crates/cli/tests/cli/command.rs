@@ -95,7 +95,8 @@ fn invalid_input_exits_with_2_and_suggests_a_fix() {
 
 #[test]
 fn validate_locates_errors_in_a_lesson() {
-    let lesson = concat!(env!("CARGO_MANIFEST_DIR"), "/../lessons/content/01-networks-fail/message-loss.md");
+    let lesson =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/lessons/01-networks-fail/message-loss.md");
     faultline().args(["validate", lesson]).assert().code(0).stdout(contains("valid lesson"));
     let text = std::fs::read_to_string(lesson).unwrap();
     let broken = text.replacen("minutes: ", "minuets: ", 1);
@@ -169,7 +170,7 @@ fn frames_and_verify_fail_on_a_layout_defect() {
 /// Only the command installs a language's interface text, since that affects the whole process.
 #[test]
 fn translated_frames_have_no_defects() {
-    for file in faultline_lessons::content::translations().unwrap() {
+    for file in faultline_course::content::translations().unwrap() {
         faultline().args(["frames", file.slug(), "--lang", file.language().unwrap()]).assert().code(0);
     }
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
 use faultline_homework::{Answer, Assignment, Item, Options, Submission};
-use faultline_lessons::player::move_keys;
+use faultline_player::player::move_keys;
 use predicates::prelude::*;
 use predicates::str::contains;
 use serde_json::{Value, json};
@@ -17,10 +17,10 @@ fn grade(args: &[&str], stdin: &str) -> Assert {
 
 /// Returns an assignment of one own puzzle worth two points, and the file in which `ana` has solved it.
 fn solved() -> (Assignment, String) {
-    let source = include_str!("../../../lessons/content/puzzles/charge-her-twice.md");
+    let source = include_str!("../../../../content/puzzles/charge-her-twice.md");
     // Without its variants, the puzzle has the same solution for every ID.
     let source = source.split("## Variants").next().unwrap();
-    let (puzzle, student) = (faultline_lessons::compile("", source).unwrap(), "ana".parse().unwrap());
+    let (puzzle, student) = (faultline_course::compile("", source).unwrap(), "ana".parse().unwrap());
     let moves = move_keys(&puzzle.steps[0].goals[0].solution).into_iter().map(str::to_owned).collect();
     let item: Item = "own-puzzle/charge-her-twice".parse().unwrap();
     let (weights, files) = ([(item.clone(), 2)].into(), [(item.clone(), source.to_owned())].into());

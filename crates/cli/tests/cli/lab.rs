@@ -7,7 +7,7 @@ use assert_cmd::Command;
 use predicates::prelude::*;
 use predicates::str::contains;
 
-const ECHO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../lab/exercises/01-echo");
+const ECHO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/exercises/01-echo");
 
 fn faultline(args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_faultline"));

@@ -6,8 +6,10 @@ use faultline_sim::script::FailureReason;
 use super::error::Diagnostic;
 use super::{Draft, locate, scenarios};
 use crate::lesson::{Lesson, Settings, Stage, Step};
-use crate::runner::{PrepareError, dry_run, new_timeline, run_script};
-use crate::runs::{self, RunKind};
+use crate::runs::{self, PrepareError, RunKind, new_timeline, run_script};
+
+/// Executes the runs that the player shows in the step with the given index, and returns their errors.
+pub type DryRun = fn(&Lesson, usize) -> Vec<PrepareError>;
 
 /// Everything that determines the runs of one step.
 #[derive(PartialEq)]
@@ -37,7 +39,7 @@ impl StepRuns {
 impl Draft {
     /// Executes the scripts of every step that compiled well enough, and adds an error for each failure.
     /// `succeeded` lists the steps that needn't be executed again, and is updated for the next call.
-    pub fn execute(&mut self, text: &str, succeeded: &mut Vec<StepRuns>) {
+    pub fn execute(&mut self, text: &str, dry_run: DryRun, succeeded: &mut Vec<StepRuns>) {
         let Some(lesson) = self.lesson.as_mut().filter(|_| !self.map.is_scenario_damaged) else { return };
         let (scenario, _) = scenarios::without_invalid_knobs(lesson.scenario(&Settings::default()));
         lesson.set.retain(|setting| scenario.overrides.iter().any(|(knob, _)| *knob == setting.knob));

@@ -49,7 +49,7 @@ pub(super) fn repository_root() -> &'static Path {
     ROOT.get_or_init(|| {
         let working_dir = std::env::current_dir().unwrap_or_default();
         let crate_dir = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let checkout = working_dir.ancestors().find(|dir| dir.join(CONTENT_DIR).is_dir());
+        let checkout = working_dir.ancestors().find(|dir| dir.join(CONTENT_DIR).join("course.txt").is_file());
         checkout.or(crate_dir.ancestors().nth(2)).unwrap_or(crate_dir).to_owned()
     })
 }

@@ -83,7 +83,7 @@ impl Rules {
     }
 
     /// Describes a move on a machine or on the network, with the names that `scene` shows.
-    pub(crate) fn label(&self, OpenMove { gesture, stop }: OpenMove, scene: &Scene) -> String {
+    pub fn label(&self, OpenMove { gesture, stop }: OpenMove, scene: &Scene) -> String {
         let name = |id| scene.node(id).map_or("", |node| node.name.as_str());
         let node = gesture.node().map_or("", name);
         match gesture {

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_course::{Lesson, Variant, content};
 use faultline_homework::{
     Answer, Assignment, AssignmentError, Hints, Import, Item, Options, Outcome, Review, StudentId,
     Submission, grade_puzzle, played_moves, student_puzzle,
 };
-use faultline_lessons::{Lesson, Variant, content};
 
 const DELIVER: &str = "deliver Phone->Bank Request";
 const SOLUTION: [&str; 4] = ["pay", "timeout Phone", DELIVER, DELIVER];

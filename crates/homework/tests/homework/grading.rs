@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
+use faultline_course::{Lesson, content};
 use faultline_homework::{
     Answer, Assignment, Gradebook, Hints, Item, Options, Outcome, Roster, Row, Status, StudentId, Submission,
     Titles, grade_design, grade_exercise, grade_puzzle,
 };
 use faultline_lab::exercise::{builtin, reference_solutions};
-use faultline_lessons::player::move_keys;
-use faultline_lessons::{Lesson, content};
+use faultline_player::player::move_keys;
 use faultline_sim::link;
 use faultline_system::{Problem, SharedDesign};
 use rawzip::{CompressionMethod, ZipArchiveWriter};
@@ -197,7 +197,7 @@ fn two_different_files_with_one_id_are_both_flagged() {
 fn code_earns_credit_for_each_stage_that_it_passes() {
     let (week, exercise) =
         (assignment("Week 1", &["lab/broadcast"]), builtin("broadcast").unwrap().exercise());
-    let send_once = include_str!("../../../lab/exercises/03-broadcast/send-once.js");
+    let send_once = include_str!("../../../../content/exercises/03-broadcast/send-once.js");
     let files = [("ana", send_once), ("bo", exercise.starter.as_str()), ("cleo", "export function (")];
     let files = files.map(|(student, code)| code_file(student, &week, code));
     let rows = grade(None, &files.each_ref().map(String::as_str)).rows();
@@ -265,7 +265,7 @@ fn starter_code_is_never_a_match() {
 
 #[test]
 fn every_published_solution_is_a_reference() {
-    let folders = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../lab/exercises")).unwrap();
+    let folders = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/exercises")).unwrap();
     let files = folders.flat_map(|folder| folder.unwrap().path().read_dir().unwrap()).flatten();
     for file in files.filter(|file| file.file_name().to_string_lossy().starts_with("solution")) {
         let code = std::fs::read_to_string(file.path()).unwrap();

@@ -5,7 +5,7 @@ use super::Exercise;
 /// The slug of the blank page.
 pub const BLANK: &str = "blank";
 
-const BLANK_MARKDOWN: &str = include_str!("../../exercises/blank/exercise.md");
+const BLANK_MARKDOWN: &str = include_str!("../../../../content/exercises/blank/exercise.md");
 
 /// A built-in exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,15 +20,15 @@ pub struct Builtin {
     pub solution: &'static str,
 }
 
-/// Defines [`BUILTINS`] from the folders in `exercises/`, which are named `<number>-<slug>`.
+/// Defines [`BUILTINS`] from the folders in `content/exercises/`, which are named `<number>-<slug>`.
 macro_rules! builtins {
     ($($number:literal $slug:literal in $folder:literal;)+) => {
         /// The built-in exercises, in order.
         pub const BUILTINS: &[Builtin] = &[$(Builtin {
             number: $number,
             slug: $slug,
-            markdown: include_str!(concat!("../../exercises/", $folder, "/exercise.md")),
-            solution: include_str!(concat!("../../exercises/", $folder, "/solution.js")),
+            markdown: include_str!(concat!("../../../../content/exercises/", $folder, "/exercise.md")),
+            solution: include_str!(concat!("../../../../content/exercises/", $folder, "/solution.js")),
         }),+];
     };
 }
@@ -50,22 +50,22 @@ builtins! {
 
 /// The solutions that take another approach than a [`Builtin::solution`].
 const OTHER_SOLUTIONS: &[&str] = &[
-    include_str!("../../exercises/02-unique-ids/solution-epochs.js"),
-    include_str!("../../exercises/02-unique-ids/solution-random.js"),
-    include_str!("../../exercises/03-broadcast/solution-anti-entropy.js"),
-    include_str!("../../exercises/03-broadcast/solution-backoff.js"),
-    include_str!("../../exercises/05-counter/solution-acknowledged-deltas.js"),
-    include_str!("../../exercises/06-causal-chat/solution-full-history.js"),
-    include_str!("../../exercises/06-causal-chat/solution-sequencer.js"),
-    include_str!("../../exercises/08-fenced-lock/solution-polling.js"),
-    include_str!("../../exercises/09-two-phase-commit/solution-unsolicited-votes.js"),
-    include_str!("../../exercises/10-leader-election/solution-pre-vote.js"),
-    include_str!("../../exercises/10-leader-election/solution-roles.js"),
-    include_str!("../../exercises/11-paxos/solution-pseudocode.js"),
-    include_str!("../../exercises/11-paxos/solution-rejections.js"),
-    include_str!("../../exercises/12-replicated-log/solution-backtracking.js"),
-    include_str!("../../exercises/12-replicated-log/solution-no-op.js"),
-    include_str!("../../exercises/12-replicated-log/solution-pipelined.js"),
+    include_str!("../../../../content/exercises/02-unique-ids/solution-epochs.js"),
+    include_str!("../../../../content/exercises/02-unique-ids/solution-random.js"),
+    include_str!("../../../../content/exercises/03-broadcast/solution-anti-entropy.js"),
+    include_str!("../../../../content/exercises/03-broadcast/solution-backoff.js"),
+    include_str!("../../../../content/exercises/05-counter/solution-acknowledged-deltas.js"),
+    include_str!("../../../../content/exercises/06-causal-chat/solution-full-history.js"),
+    include_str!("../../../../content/exercises/06-causal-chat/solution-sequencer.js"),
+    include_str!("../../../../content/exercises/08-fenced-lock/solution-polling.js"),
+    include_str!("../../../../content/exercises/09-two-phase-commit/solution-unsolicited-votes.js"),
+    include_str!("../../../../content/exercises/10-leader-election/solution-pre-vote.js"),
+    include_str!("../../../../content/exercises/10-leader-election/solution-roles.js"),
+    include_str!("../../../../content/exercises/11-paxos/solution-pseudocode.js"),
+    include_str!("../../../../content/exercises/11-paxos/solution-rejections.js"),
+    include_str!("../../../../content/exercises/12-replicated-log/solution-backtracking.js"),
+    include_str!("../../../../content/exercises/12-replicated-log/solution-no-op.js"),
+    include_str!("../../../../content/exercises/12-replicated-log/solution-pipelined.js"),
 ];
 
 /// Returns every published solution to every built-in exercise.

@@ -112,7 +112,8 @@ mod tests {
         let mut accusations = vec![];
         for slug in ["leader-election", "paxos", "replicated-log"] {
             let builtin = builtin(slug).unwrap();
-            let folder = format!("{}/exercises/{}-{slug}", env!("CARGO_MANIFEST_DIR"), builtin.number);
+            let folder =
+                format!("{}/../../content/exercises/{}-{slug}", env!("CARGO_MANIFEST_DIR"), builtin.number);
             for path in std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
                 if path.extension().is_some_and(|extension| extension == "js") {
                     let source = std::fs::read_to_string(&path).unwrap();

@@ -131,7 +131,8 @@ fn check_replay(name: &str, failure: &Failure) {
 /// Returns the name and contents of each correct solution in an exercise's folder.
 fn solutions(folder: &str) -> Vec<(String, String)> {
     let entries =
-        fs::read_dir(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("exercises").join(folder)).unwrap();
+        fs::read_dir(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../content/exercises").join(folder))
+            .unwrap();
     let mut files: Vec<(String, String)> = entries
         .map(Result::unwrap)
         .map(|entry| (entry.file_name().into_string().unwrap(), fs::read_to_string(entry.path()).unwrap()))

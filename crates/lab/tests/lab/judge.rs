@@ -5,7 +5,7 @@ use faultline_lab::judge::{Failure, Judge, Report, Verdict, judge};
 
 use crate::wrong_solutions;
 
-const SEND_ONCE: &str = include_str!("../../exercises/03-broadcast/send-once.js");
+const SEND_ONCE: &str = include_str!("../../../../content/exercises/03-broadcast/send-once.js");
 
 /// Returns an exercise with the given front matter, after its slug and title.
 fn file(front_matter: &str) -> String {
@@ -125,7 +125,7 @@ fn a_no_op_may_be_applied_but_an_invented_value_may_not() {
     let mut exercise = builtin("replicated-log").unwrap().exercise();
     exercise.stages.truncate(2);
     let with_no_op = |value: &str| {
-        let source = include_str!("../../exercises/12-replicated-log/solution-backtracking.js");
+        let source = include_str!("../../../../content/exercises/12-replicated-log/solution-backtracking.js");
         let no_op = format!("  s.log.push({{ term: s.term, value: {value} }})\n  save(node)\n  beat(node)\n");
         judge(&exercise, &edit(source, "  beat(node)\n", &no_op), 0).unwrap().verdict
     };

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use std::fs;
 
 /// The directory of the built-in exercises, by a path that also works when the CLI's tests include this module.
-const EXERCISES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../lab/exercises");
+const EXERCISES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/exercises");
 
 /// Returns the code of each wrong solution in `folder`, such as `01-echo`, by name.
 ///

@@ -2,13 +2,14 @@
 //!
 //! The player never searches. It publishes an [`Inquiry`], and the driver answers whenever it's ready.
 
+use faultline_course::runs::PrepareError;
+use faultline_course::{Inline, RepairOutcome, Settings, plain_text};
 use faultline_i18n::tr;
 use faultline_sim::Timeline;
 
 use super::{Command, Move, Player, RunId};
-use crate::runner::{PrepareError, PreparedRun};
+use crate::runner::PreparedRun;
 use crate::task::{Advice, Inquiry, Replay, prepare_attack, prepare_job, replay_attack};
-use crate::{Inline, RepairOutcome, Settings, plain_text};
 
 /// The screen time for taking in the start of the run that tests a repaired system's job.
 const JOB_LEAD_IN_MS: f64 = 1_800.0;

@@ -2,14 +2,15 @@
 //!
 //! In a *task*, time is paused between moves. In a playground, the learner injects faults while time runs.
 
+use faultline_course::runs::PrepareError;
+use faultline_course::{Inline, Settings, plain_text};
 use faultline_i18n::tr;
 use faultline_sim::{Action, Intervention, Timeline};
 
 use super::moves::{Move, add_labels, available, play_opening};
 use super::{Command, Player, RunId};
 use crate::pacing::Advance;
-use crate::runner::{Phase, PrepareError, prepare_setup};
-use crate::{Inline, Settings, plain_text};
+use crate::runner::{Phase, prepare_setup};
 
 /// The limit for the screen time of one move and its consequences, not counting notes.
 const MAX_MOVE_MS: f64 = 6_000.0;

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::mem::discriminant;
 use std::sync::Arc;
 
+use faultline_course::Lesson;
+use faultline_course::moves::{OpenMove, Spent};
+use faultline_course::runs::PrepareError;
 use faultline_scene::{Gesture, Scene};
 
 use super::Input;
 use super::rehearsal::Driver;
-use crate::Lesson;
-use crate::runner::PrepareError;
-use crate::task::{OpenMove, Spent};
 
 /// The screen time within which a fault has to show.
 pub const CONSEQUENCE_SECONDS: u32 = 5;

@@ -1,11 +1,12 @@
 //! Demonstration mode, for an embed that shows only the stage. Nobody can answer a question or press the main
 //! button there, so Play goes through the step's runs one after another.
 
+use faultline_course::runs::PrepareError;
 use faultline_sim::Timeline;
 
 use super::runs::prepare_attempt;
 use super::{Command, Player, RunId, Transport};
-use crate::runner::{Phase, PrepareError, prepare_step};
+use crate::runner::{Phase, prepare_step};
 
 /// The part of a demonstration that follows a finished run.
 enum Sequel {

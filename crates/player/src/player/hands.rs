@@ -1,14 +1,15 @@
 //! The learner's hands on the stage: the handles of open tasks, playgrounds and clock dials, and what each does.
 
+use faultline_course::moves::{OpenMove, Spent, only_split};
+use faultline_course::runs::{PrepareError, run_script};
+use faultline_course::{Choice, Dial, Playground, Rules, Setting};
 use faultline_i18n::tr;
 use faultline_model::{NodeId, Offset};
 use faultline_scene::{Face, Gesture, Handle, Target};
 use faultline_sim::{AnyWorld, Timeline, WorldView};
 
 use super::{Command, Player, RunId};
-use crate::runner::{Phase, PrepareError, run_script};
-use crate::task::{OpenMove, Spent, only_split};
-use crate::{Choice, Dial, Playground, Rules, Setting};
+use crate::runner::Phase;
 
 /// Returns a machine's metrics, if the protocol publishes them as the observable `metrics.<machine>`.
 fn metrics(world: &dyn AnyWorld, node: NodeId) -> Option<String> {

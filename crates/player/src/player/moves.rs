@@ -1,12 +1,11 @@
 //! The moves of an open task: which are available, and what each does to the run.
 
+use faultline_course::moves::{OpenMove, Spent};
+use faultline_course::runs::PrepareError;
+use faultline_course::{Lesson, Rules};
 use faultline_i18n::tr;
 use faultline_scene::{Gesture, Overlay, Scene, describe};
 use faultline_sim::Timeline;
-
-use crate::runner::PrepareError;
-use crate::task::{OpenMove, Spent};
-use crate::{Lesson, Rules};
 
 /// A move that the learner can make.
 #[derive(Clone, Debug, PartialEq, Eq)]

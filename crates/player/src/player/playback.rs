@@ -2,15 +2,17 @@
 
 use std::sync::Arc;
 
+use faultline_course::runs::PrepareError;
+use faultline_course::{Note, Step, plain_text};
 use faultline_i18n::tr;
 use faultline_model::{Cast, Time};
 use faultline_scene::Scene;
 use faultline_sim::{ActionCounts, Lookahead, Moment, Timeline};
 
 use super::{Command, Player, PlottedRun, RunId};
+use crate::GoalCost;
 use crate::pacing::{Advance, Pacing, Playhead, reading_ms};
-use crate::runner::{Phase, PrepareError, Watcher};
-use crate::{GoalCost, Note, Step, plain_text};
+use crate::runner::{Phase, Watcher};
 
 /// The maximum number of events to replay after a seek in order to work out which notes are visible.
 const MAX_REPLAYED_EVENTS: u32 = 2_000;

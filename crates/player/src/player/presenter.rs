@@ -7,13 +7,15 @@
 //! This is separate from [`Player::update`] so that only pages that present a lesson download it.
 
 use faultline_catalog as catalog;
+use faultline_course::runs::PrepareError;
+use faultline_course::{Goal, Lesson, Step};
 use faultline_sim::{Run, Timeline};
 
 use super::playback::Playback;
 use super::runs::{move_keys, prepare_attempt};
 use super::{Command, Input, Move, Player, PrimaryAction, RunId, Transport, Visit};
-use crate::runner::{LessonRunner, Pairing, Phase, PrepareError, Screen, find_outcome};
-use crate::{Goal, Lesson, LessonProgress, Step};
+use crate::LessonProgress;
+use crate::runner::{LessonRunner, Pairing, Phase, Screen, find_outcome};
 
 /// One screen of a presentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

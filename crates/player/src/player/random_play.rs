@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use faultline_course::Lesson;
+use faultline_course::moves::OpenMove;
 use faultline_model::{Purpose, Rng};
 use faultline_scene::{Gesture, Target};
 
 use super::rehearsal::{Driver, Still};
 use super::{Command, Input};
-use crate::Lesson;
-use crate::task::OpenMove;
 
 /// The most screen time that passes in a playground between two inputs.
 const MAX_PAUSE_MS: u64 = 1_500;

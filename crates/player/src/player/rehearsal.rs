@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
+use faultline_course::runs::{PrepareError, new_timeline, run_script};
+use faultline_course::{Labels, Lesson, Note, Step, StepPane};
 use faultline_scene::{Banner, Scene, Staging, Tone};
 use faultline_sim::{NodeView, Timeline, VerdictView, WorldView};
 
 use super::playback::Playback;
 use super::runs::move_keys;
 use super::{Command, Input, Move, Player, Transport};
-use crate::runner::{LessonRunner, Pairing, Phase, PrepareError, new_timeline, run_script};
-use crate::{Labels, Lesson, LessonProgress, Note, Step, StepPane};
+use crate::LessonProgress;
+use crate::runner::{LessonRunner, Pairing, Phase};
 
 /// The maximum number of ticks in one stretch of playback. Only a run that never ends needs more.
 const MAX_TICKS: u32 = 200_000;

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use faultline_catalog as catalog;
+use faultline_course::runs::{PrepareError, new_timeline, run_script};
+use faultline_course::{Dial, Lesson, ScriptedRun, Settings, Step, plain_text};
 use faultline_i18n::tr;
 use faultline_sim::{Scenario, Timeline};
 
@@ -13,10 +15,9 @@ use super::verdict::describe_trial;
 use super::{Command, Player, RunId};
 use crate::pacing::{Pacing, PlaybackMode};
 use crate::runner::{
-    Phase, PrepareError, PreparedRun, Screen, TrialId, common_prefix_len, new_timeline, prepare_dial,
-    prepare_scene, prepare_setup, prepare_step, run_script, run_trial,
+    Phase, PreparedRun, Screen, TrialId, common_prefix_len, prepare_dial, prepare_scene, prepare_setup,
+    prepare_step, run_trial,
 };
-use crate::{Dial, Lesson, ScriptedRun, Settings, Step, plain_text};
 
 /// The target for the screen time from the learner's answer or tap to its outcome, including the notes.
 const MAX_ANSWER_MS: f64 = 7_800.0;

@@ -1,5 +1,7 @@
 //! The lesson's contribution to the stage: the cast, the banner, the notes and the room that they need.
 
+use faultline_course::moves::Spent;
+use faultline_course::{Lesson, Note, NoteAnchor, OutcomeRule, Settings, Step};
 use faultline_model::{Cast, SystemVerdict};
 use faultline_scene::{
     self as scene, Banner, Clocks, Handle, Overlay, Requirements, Scene, Staging, Tone, describe,
@@ -12,8 +14,6 @@ use super::runs::alternative_runs;
 use super::{Player, RunId};
 use crate::pacing::Pacing;
 use crate::runner::{Phase, PreparedRun, Watcher, prepare_step};
-use crate::task::Spent;
-use crate::{Lesson, Note, NoteAnchor, OutcomeRule, Settings, Step};
 
 /// The number of events after which no further run of a step is rehearsed in advance. Those runs reserve
 /// their room when they're loaded.

@@ -3,16 +3,16 @@ mod puzzles;
 mod questions;
 mod remote;
 
+use faultline_course::{
+    Arrangement, Choice, ClientRequest, Dial, Fault, Goal, Mistake, Note, NoteAnchor, OutcomeRule,
+    Prediction, Rules, Stage,
+};
 use faultline_scene::Tone;
 use faultline_sim::Predicate;
 use serde_json::json;
 
 use super::rehearsal::Driver;
 use super::*;
-use crate::{
-    Arrangement, Choice, ClientRequest, Dial, Fault, Goal, Mistake, Note, NoteAnchor, OutcomeRule,
-    Prediction, Rules, Stage,
-};
 
 fn text(text: &str) -> Vec<Inline> {
     vec![Inline::Text(text.to_owned())]
@@ -87,7 +87,7 @@ fn prediction_step() -> Step {
         }),
         notes: vec![note],
         outcome: outcome(),
-        explanation: vec![crate::Block::Paragraph(text("First come, first served."))],
+        explanation: vec![faultline_course::Block::Paragraph(text("First come, first served."))],
         ..Step::default()
     }
 }
@@ -165,7 +165,7 @@ impl Driver {
     }
 
     fn feedback(&self) -> Option<String> {
-        self.player.feedback().map(|feedback| crate::plain_text(&feedback))
+        self.player.feedback().map(|feedback| faultline_course::plain_text(&feedback))
     }
 }
 
@@ -311,7 +311,7 @@ fn trying_a_value_is_a_mistake_only_in_a_choice_with_a_right_answer() {
 
 #[test]
 fn replaying_an_incident_unchanged_is_not_a_wrong_answer() {
-    for incident in crate::content::incidents().unwrap().into_iter().filter(|it| !it.is_outage()) {
+    for incident in faultline_course::content::incidents().unwrap().into_iter().filter(|it| !it.is_outage()) {
         let (slug, dial) = (incident.slug.clone(), incident.steps[0].dial.clone().unwrap());
         let mut driver = Driver::new(&Arc::new(incident), 0).unwrap();
         driver.act(Input::Choose(0));

@@ -1,10 +1,10 @@
 //! The spoken form of the verdicts that the page displays.
 
+use faultline_course::{Block, Prediction, plain_text};
 use faultline_i18n::tr;
 
 use super::{Command, Player};
 use crate::runner::TrialId;
-use crate::{Block, Prediction, plain_text};
 
 impl Player {
     /// Announces the verdict on the run that just ended.

@@ -1,7 +1,7 @@
+use faultline_course::chapters;
 use proptest::prelude::*;
 
 use super::*;
-use crate::chapters;
 
 const FIRST_LESSON: &str = "message-loss";
 
@@ -94,7 +94,7 @@ fn reviews_round_trip_json_and_default_to_empty() {
 
 #[test]
 fn review_question_keeps_the_order_of_the_lesson() {
-    let lesson = |slug: &str| crate::content::lesson(slug).unwrap().unwrap();
+    let lesson = |slug: &str| faultline_course::content::lesson(slug).unwrap().unwrap();
     let with_prediction = lesson("leases-and-fencing");
     let review = after_wrong_answer(1).reviews.remove(0);
     let question = review.question(&with_prediction).unwrap();
@@ -106,11 +106,20 @@ fn review_question_keeps_the_order_of_the_lesson() {
     let pair = |index: u8| {
         let line = |role: &str| vec![Inline::Text(format!("{role} {}", index * 3 % 8))];
         let (run, expectations) = Default::default();
-        crate::Pair { cause: line("cause"), effect: line("effect"), feedback: vec![], run, expectations }
+        faultline_course::Pair {
+            cause: line("cause"),
+            effect: line("effect"),
+            feedback: vec![],
+            run,
+            expectations,
+        }
     };
-    let matching = crate::Matching { question: vec![], pairs: (0..8).map(pair).collect() };
+    let matching = faultline_course::Matching { question: vec![], pairs: (0..8).map(pair).collect() };
     let mut with_matching = with_prediction.clone();
-    with_matching.steps = vec![crate::Step { matching: Some(matching.clone()), ..crate::Step::default() }];
+    with_matching.steps = vec![faultline_course::Step {
+        matching: Some(matching.clone()),
+        ..faultline_course::Step::default()
+    }];
     let review = Review { cause: Some(2), chosen: 5, step: 0, first_correct_in: None, ..review };
     let question = review.question(&with_matching).unwrap();
     let correct: Vec<_> = question.options.iter().filter(|option| option.correct).collect();

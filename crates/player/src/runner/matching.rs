@@ -1,9 +1,10 @@
 //! The learner's state in a matching exercise.
 
+use faultline_course::Lesson;
 use serde::{Deserialize, Serialize};
 
 use super::LessonRunner;
-use crate::{Lesson, MatchingAnswer};
+use crate::MatchingAnswer;
 
 /// The pairs made so far in a matching exercise, with undo.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,26 +1,12 @@
 //! Executes a lesson's scripts to prepare its runs for display.
 
-use faultline_catalog::{self as catalog, ScenarioError};
+use faultline_course::runs::{PrepareError, new_timeline, run_script};
+use faultline_course::{Lesson, Note, ScriptedRun, Settings, Stage, Trial};
 use faultline_i18n::tr;
-use faultline_sim::script::{FailureReason, ScriptFailure};
+use faultline_sim::script::FailureReason;
 use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Scenario, Script, Timeline};
 
 use super::Watcher;
-use crate::{Lesson, Note, ScriptedRun, Settings, Stage, Trial};
-
-/// An error while preparing a run.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum PrepareError {
-    /// The protocol or its settings are invalid.
-    #[error(transparent)]
-    Scenario(#[from] ScenarioError),
-    /// A statement of `script` failed.
-    #[error("the script for this run failed: {failure}")]
-    Statement { script: String, failure: Box<ScriptFailure> },
-    /// The script failed to parse, or the run failed for another reason.
-    #[error("the script for this run failed: {0}")]
-    Script(String),
-}
 
 /// A run that was executed in advance, with the cursor at the learner's starting point.
 pub struct PreparedRun {
@@ -133,7 +119,7 @@ pub fn dry_run(lesson: &Lesson, step: usize) -> Vec<PrepareError> {
 }
 
 /// Returns the first cursor position at which `until` becomes true, or `end`.
-pub(crate) fn find_outcome(timeline: &mut Timeline, until: &Predicate, end: u32) -> u32 {
+pub fn find_outcome(timeline: &mut Timeline, until: &Predicate, end: u32) -> u32 {
     let mut progress = Progress::new(until);
     let mut held = true;
     loop {
@@ -210,21 +196,4 @@ fn run_scripts(scenario: Scenario, scripts: &[&str]) -> Result<TrialResult, Prep
 /// Returns the number of events that two runs share before they diverge.
 pub fn common_prefix_len(left: &Timeline, right: &Timeline) -> u32 {
     left.events().iter().zip(right.events().iter()).take_while(|(a, b)| a == b).count() as u32
-}
-
-pub(crate) fn new_timeline(scenario: Scenario) -> Result<Timeline, PrepareError> {
-    let world = catalog::build(&scenario)?;
-    Ok(Timeline::new(scenario, world).with_event_limit(Lesson::MAX_EVENTS))
-}
-
-pub(crate) fn run_script(timeline: &mut Timeline, script: &str) -> Result<(), PrepareError> {
-    if script.trim().is_empty() {
-        return Ok(());
-    }
-    let parsed = Script::parse(script).map_err(|error| PrepareError::Script(error.to_string()))?;
-    parsed.run(timeline).map_err(|failure| PrepareError::Statement {
-        script: script.to_owned(),
-        failure: Box::new(failure),
-    })?;
-    Ok(())
 }

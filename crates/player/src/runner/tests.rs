@@ -1,12 +1,11 @@
+use faultline_course::{
+    Arrangement, Choice, Contrast, ContrastSide, Dial, Goal, Inline, Labels, Mistake, Note, NoteAnchor,
+    Prediction, Question, QuestionKind, ScriptedRun, Setting, Settings, Stage, Trial,
+};
 use faultline_sim::{CountRange, Predicate};
 use proptest::prelude::*;
 
 use super::*;
-use crate::prose::Inline;
-use crate::{
-    Arrangement, Choice, Contrast, ContrastSide, Dial, Goal, Labels, Mistake, Note, NoteAnchor, Prediction,
-    Question, QuestionKind, ScriptedRun, Setting, Settings, Stage, Trial,
-};
 
 mod links;
 mod matching;

@@ -4,9 +4,10 @@
 //! switch to another branch, the watcher replays the run from the start of the attempt, or as much as
 //! [`Watcher::limit_replay`] allows.
 
+use faultline_course::{Goal, Note, NoteAnchor};
 use faultline_sim::{ActionCounts, AnyWorld, Event, Moment, Predicate, Progress, Timeline};
 
-use crate::{Goal, GoalCost, Note, NoteAnchor};
+use crate::GoalCost;
 
 /// A predicate that fires when it changes from false to true.
 #[derive(Clone, Debug)]

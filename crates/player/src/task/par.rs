@@ -8,11 +8,11 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::mem::{Discriminant, discriminant};
 
+use faultline_course::{Lesson, Variant};
 use faultline_model::StableHasher;
 use faultline_scene::Gesture;
 
 use super::search::{MAX_POSITIONS, Search, Task, Transition};
-use crate::{Lesson, Variant};
 
 /// The number of variants that are generated, and the fewest that a puzzle with variants may have.
 const VARIANT_COUNT: usize = 30;
@@ -241,7 +241,7 @@ impl Graph {
 }
 
 /// The evidence for a puzzle's par.
-pub(crate) struct Proof {
+pub struct Proof {
     positions: usize,
     /// A shortest win of the puzzle, followed by one of each variant.
     pub wins: Vec<Vec<String>>,
@@ -263,7 +263,7 @@ impl fmt::Display for Proof {
 }
 
 /// Searches all of a puzzle's positions, and checks its par and its variants against them.
-pub(crate) fn prove_par(lesson: &Lesson) -> Result<Proof, String> {
+pub fn prove_par(lesson: &Lesson) -> Result<Proof, String> {
     let (puzzle, graph) = (lesson.puzzle.as_ref().ok_or("this isn't a puzzle")?, Graph::new(lesson)?);
     let par = graph.nodes[0].distance.ok_or("no sequence of moves wins")?;
     if par != puzzle.par as usize {

@@ -1,7 +1,8 @@
 //! Replays untrusted moves in a puzzle, from a homework file or a shared link.
 
+use faultline_course::Lesson;
+
 use super::search::{Position, Task};
-use crate::Lesson;
 
 /// The result of replaying an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,19 +1,20 @@
 //! Replays an attack on a repaired system, and tests whether that system still does its job.
 
+use faultline_course::moves::{OpenMove, Spent};
+use faultline_course::runs::{PrepareError, new_timeline, run_script};
+use faultline_course::{Lesson, Settings};
 use faultline_scene::Gesture;
 use faultline_sim::Timeline;
 use faultline_sim::script::FailureReason;
 
-use super::{OpenMove, Spent};
 use crate::player::{Move, move_keys, move_label, replay_move};
-use crate::runner::{PrepareError, PreparedRun, Watcher, new_timeline, prepare_setup, run_script};
-use crate::{Lesson, Settings};
+use crate::runner::{PreparedRun, Watcher, prepare_setup};
 
 /// The maximum number of moves with which a run is brought to its end after an attack.
 const MAX_CLOSING_MOVES: usize = 24;
 
 /// An attack that has been replayed.
-pub(crate) struct Replay {
+pub struct Replay {
     pub run: PreparedRun,
     /// Whether the run reaches the attack's goal.
     pub succeeds: bool,
@@ -84,7 +85,7 @@ impl<'l> Attempt<'l> {
 
 /// Plays an attack on the task before the repair step `step`, and returns the name and label of each move. If `attack`
 /// doesn't win, as when the learner has skipped the task, the author's solution takes its place.
-pub(crate) fn prepare_attack(
+pub fn prepare_attack(
     lesson: &Lesson,
     step: usize,
     attack: &str,
@@ -103,7 +104,7 @@ pub(crate) fn prepare_attack(
 }
 
 /// Replays an attack on the system with a repair, then undoes its faults and lets the waiting messages arrive.
-pub(crate) fn replay_attack(
+pub fn replay_attack(
     lesson: &Lesson,
     step: usize,
     option: usize,
@@ -133,11 +134,7 @@ pub(crate) fn replay_attack(
 }
 
 /// Returns the run in which the system with a repair fails to do its job, or `None` if it does it.
-pub(crate) fn prepare_job(
-    lesson: &Lesson,
-    step: usize,
-    option: usize,
-) -> Result<Option<PreparedRun>, PrepareError> {
+pub fn prepare_job(lesson: &Lesson, step: usize, option: usize) -> Result<Option<PreparedRun>, PrepareError> {
     let content = &lesson.steps[step];
     let Some((repairs, stage)) = content.repairs().zip(content.stage.as_ref()) else { return Ok(None) };
     let mut timeline = new_timeline(lesson.scenario(&stage.settings.with(&repairs.options[option].0)))?;

@@ -8,14 +8,14 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
+use faultline_course::moves::{Board, OpenMove, Spent, clock_offset, timers};
+use faultline_course::{Lesson, RepairOutcome, Rules, Settings};
 use faultline_model::{Duration, StableHasher, Time};
 use faultline_sim::{Action, ActionCounts, ActionError, AnyWorld, Moment, Predicate, Progress};
 
 use super::solution::Solution;
-use super::{Board, OpenMove, Spent, clock_offset, timers};
 use crate::player::{Move, move_keys};
 use crate::runner::prepare_setup;
-use crate::{Lesson, RepairOutcome, Rules, Settings};
 
 /// The number of positions at which a search gives up.
 pub const MAX_POSITIONS: usize = 20_000;

@@ -4,7 +4,7 @@
 
 use std::io;
 
-use faultline_lessons::content::Repository;
+use faultline_course::content::Repository;
 
 /// Calls one of the host's `functions`. Returns its reply, or the message of the error that it threw.
 #[cfg(target_family = "wasm")]

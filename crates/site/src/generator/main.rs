@@ -8,8 +8,9 @@ use std::error::Error;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
+use faultline_course::{Lesson, content};
 use faultline_i18n::Catalog;
-use faultline_lessons::{Lesson, content, pictures};
+use faultline_player::pictures;
 use faultline_site::{DataFile, Manifest, solutions};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;

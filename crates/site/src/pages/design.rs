@@ -1,6 +1,6 @@
 //! The pages of the design problems, and the embed of a design.
 
-use faultline_lessons::find_lesson;
+use faultline_course::find_lesson;
 use faultline_model::text::escape;
 use faultline_system::Problem;
 
@@ -37,7 +37,7 @@ fn page(path: String, title: &str, description: String, html: &str) -> Page {
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::LearningPath;
+    use faultline_course::LearningPath;
 
     #[test]
     fn the_interview_path_leads_to_the_first_problem() {

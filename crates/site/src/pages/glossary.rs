@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
+use faultline_course::glossary::{self, Entry};
+use faultline_course::{Lesson, fold_letter};
 use faultline_i18n::msg;
-use faultline_lessons::glossary::{self, Entry};
-use faultline_lessons::{Lesson, fold_letter};
 
 use super::translated::{Messages, with_translations};
 use super::{Page, escape, filter_html};
@@ -69,7 +69,7 @@ fn definition_html(text: &Messages, entry: &Entry, lessons: &[Lesson]) -> String
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::content;
+    use faultline_course::content;
 
     use super::*;
     use crate::pages::translated::split;

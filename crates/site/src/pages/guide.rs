@@ -1,7 +1,8 @@
 //! Publishes `docs/embedding.md` as a page, for teachers who don't have the repository.
 
-use faultline_lessons::content;
-use pulldown_cmark::{Options, Parser, html::push_html};
+use faultline_course::content;
+use pulldown_cmark::html::push_html;
+use pulldown_cmark::{Options, Parser};
 
 use super::Page;
 

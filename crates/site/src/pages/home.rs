@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
+use faultline_course::content::LessonFile;
+use faultline_course::{Lesson, SITE_LINKS, chapters, glossary, learning_paths};
 use faultline_i18n::msg;
-use faultline_lessons::content::LessonFile;
-use faultline_lessons::{Lesson, SITE_LINKS, chapters, glossary, learning_paths};
 
 use super::{Page, escape};
 
@@ -38,7 +38,7 @@ pub(super) fn page(lessons: &[Lesson]) -> Page {
 
 /// Returns the JSON Schemas for lesson files, such as `schema/front.json` and `schema/goal.json`.
 fn schemas() -> Vec<(String, Vec<u8>)> {
-    let schema = faultline_lessons::schema();
+    let schema = faultline_course::schema();
     let files = schema.as_object().into_iter().flatten();
     let file = |(name, schema): (&String, &serde_json::Value)| {
         (format!("schema/{name}.json"), schema.to_string().into_bytes())
@@ -79,7 +79,7 @@ fn search_terms(lesson: &Lesson) -> Vec<&str> {
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::{content, parse_outline};
+    use faultline_course::{content, parse_outline};
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! The page of each incident, and their index.
 
+use faultline_course::{Lesson, picture_file};
 use faultline_i18n::msg;
-use faultline_lessons::{Lesson, picture_file};
 
 use super::translated::{Messages, with_translations};
 use super::{Page, blocks_html, data_file, escape, lesson_page};
@@ -77,7 +77,7 @@ fn card_html(Lesson { slug, title, hook, summary, lang, .. }: &Lesson) -> String
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::content;
+    use faultline_course::content;
 
     use super::*;
     use crate::pages::translated::split;

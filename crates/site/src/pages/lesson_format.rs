@@ -1,7 +1,7 @@
 //! Generates `author/format.json`, from which the lesson editor takes its completions.
 
-use faultline_lessons::authoring::{Entry, Format};
-use faultline_lessons::content;
+use faultline_course::authoring::{Entry, Format};
+use faultline_course::content;
 
 /// Returns the file's content.
 pub(super) fn json() -> String {

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
+use faultline_course::{Fault, Lesson, Puzzle, PuzzleEntry, content, find_lesson, picture_file};
 use faultline_i18n::msg;
-use faultline_lessons::{Fault, Lesson, Puzzle, PuzzleEntry, content, find_lesson, picture_file};
 
 use super::translated::{Messages, with_translations};
 use super::{Page, data_file, escape, lesson_page, step_html};

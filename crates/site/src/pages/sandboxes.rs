@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
+use faultline_course::{Lesson, chapters, picture_file};
 use faultline_i18n::msg;
-use faultline_lessons::{Lesson, chapters, picture_file};
 
 use super::translated::{Messages, with_translations};
 use super::{Page, escape, filter_html, inlines_html};
@@ -61,7 +61,7 @@ fn body_html(
 fn first_lesson<'l>(protocol: &str, lessons: &'l [Lesson]) -> Option<&'l Lesson> {
     let about = lessons.iter().find(|lesson| lesson.protocol == protocol);
     about.or_else(|| {
-        lessons.iter().find(|lesson| lesson.protocols(faultline_lessons::LessonPart::All).contains(&protocol))
+        lessons.iter().find(|lesson| lesson.protocols(faultline_course::LessonPart::All).contains(&protocol))
     })
 }
 
@@ -89,7 +89,7 @@ fn card_html(text: &Messages, info: &ProtocolInfo, playgrounds: &[Lesson]) -> St
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::content;
+    use faultline_course::content;
 
     use super::*;
     use crate::pages::translated::split;

@@ -1,8 +1,8 @@
 //! The starting points that the editor offers: the course's lessons and puzzles, and a playground for each protocol.
 
 use faultline_catalog as catalog;
-use faultline_lessons::content::{self, LessonFile};
-use faultline_lessons::{CompileError, Lesson, Puzzle, sandbox};
+use faultline_course::content::{self, LessonFile};
+use faultline_course::{CompileError, Lesson, Puzzle, sandbox};
 
 /// Returns the path within `author/` and the text of every starting point.
 pub(super) fn files<'a>(

@@ -4,8 +4,8 @@ mod plan;
 
 use std::fmt::Write as _;
 
+use faultline_course::{Lesson, chapters, content};
 use faultline_i18n::msg;
-use faultline_lessons::{Lesson, chapters, content};
 use faultline_model::{Body, Hue};
 use faultline_scene::{Face, art};
 

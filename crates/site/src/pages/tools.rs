@@ -1,7 +1,7 @@
 //! The pages outside the course: the lesson editor, the external-lesson player, the authoring guide and the
 //! trace viewer.
 
-use faultline_lessons::{CompileError, Lesson, content};
+use faultline_course::{CompileError, Lesson, content};
 use pulldown_cmark::{Options, Parser, html};
 
 use super::Page;
@@ -71,7 +71,7 @@ fn example(guide: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::compile;
+    use faultline_course::compile;
 
     use super::*;
 

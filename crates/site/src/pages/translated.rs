@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use faultline_lessons::content;
+use faultline_course::content;
 
 use super::escape;
 

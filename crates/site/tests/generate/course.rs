@@ -1,7 +1,7 @@
 //! Generates the course table in the README.
 
 use anyhow::{Context, Result};
-use faultline_lessons::{Chapter, chapters};
+use faultline_course::{Chapter, chapters};
 
 use super::table;
 

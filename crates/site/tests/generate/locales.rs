@@ -88,25 +88,25 @@ impl Messages {
         for word in COMPUTED_WORDS {
             messages.add("crates/scene/src/describe.rs", word);
         }
-        for chapter in faultline_lessons::chapters() {
+        for chapter in faultline_course::chapters() {
             let lessons = chapter.lessons.iter().flat_map(|lesson| [lesson.title, lesson.hook]);
             for text in lessons.chain([chapter.title]) {
-                messages.add("crates/lessons/content", text);
+                messages.add("content", text);
             }
         }
-        for path in faultline_lessons::learning_paths() {
-            messages.add("crates/lessons/content/paths.txt", path.title);
-            messages.add("crates/lessons/content/paths.txt", path.description);
+        for path in faultline_course::learning_paths() {
+            messages.add("content/paths.txt", path.title);
+            messages.add("content/paths.txt", path.description);
         }
-        for entry in faultline_lessons::glossary::entries() {
-            messages.add("crates/lessons/content/words.txt", &entry.term);
-            messages.add("crates/lessons/content/words.txt", &entry.definition);
+        for entry in faultline_course::glossary::entries() {
+            messages.add("content/words.txt", &entry.term);
+            messages.add("content/words.txt", &entry.definition);
         }
         for text in faultline_site::teach_messages() {
             messages.add("crates/site/src/pages/teach.html", text);
         }
         for text in faultline_site::puzzle_messages() {
-            messages.add("crates/lessons/content/puzzles.txt", &text);
+            messages.add("content/puzzles.txt", &text);
         }
         // gettext reserves the empty message for metadata.
         messages.0.remove("");

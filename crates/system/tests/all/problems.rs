@@ -97,7 +97,7 @@ fn the_obvious_first_move_is_not_enough() {
 
 #[test]
 fn every_lesson_exists() {
-    let chapters = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../lessons/content")).unwrap();
+    let chapters = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/lessons")).unwrap();
     let chapters: Vec<_> = chapters.map(|entry| entry.unwrap().path()).collect();
     for lesson in Problem::all().flat_map(|problem| problem.lessons) {
         assert!(chapters.iter().any(|chapter| chapter.join(format!("{lesson}.md")).exists()), "{lesson}");

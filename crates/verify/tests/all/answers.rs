@@ -1,7 +1,7 @@
 //! The questions that are answered from a list: the order of their options, and what the checks say about their keys.
 
-use faultline_lessons::check::{Checker, LessonCheck, Positions, Report};
-use faultline_lessons::{Inline, Lesson, content, plain_text};
+use faultline_course::{Inline, Lesson, content, plain_text};
+use faultline_verify::{Checker, LessonCheck, Positions, Report};
 
 fn load(slug: &str) -> Lesson {
     content::lesson(slug).expect("the lesson should exist").expect("the lesson should compile")

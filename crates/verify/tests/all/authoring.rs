@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use faultline_lessons::check::{Checker, LessonCheck};
-use faultline_lessons::content::{self, LessonFile};
-use faultline_lessons::player::rehearse;
-use faultline_lessons::{Block, Fault, Inline, Lesson, Stage, check, compile, frames, schema};
+use faultline_course::content::{self, LessonFile};
+use faultline_course::{Block, Fault, Inline, Lesson, Stage, compile, schema};
+use faultline_player::player::rehearse;
 use faultline_scene::Key;
 use faultline_sim::Script;
+use faultline_verify::{Checker, LessonCheck, frames};
 use serde_json::Value;
 
 use crate::schema::validate;
@@ -30,7 +30,7 @@ fn example_lesson() -> &'static str {
 #[test]
 fn example_lesson_passes_all_checks() {
     let lesson = compile("docs/authoring.md", example_lesson()).unwrap_or_else(|error| panic!("{error}"));
-    let report = check::check(&lesson);
+    let report = faultline_verify::check(&lesson);
     assert!(report.passed(), "{report}");
     assert_eq!(crate::lessons::vacuous_checks(&lesson, &report), []);
 }
@@ -41,7 +41,7 @@ fn short_lesson_without_a_summary_passes() {
     (lesson.takeaway, lesson.recap) = Default::default();
     lesson.steps.truncate(2);
     lesson.steps[0].outcome.clear();
-    let report = check::check(&lesson);
+    let report = faultline_verify::check(&lesson);
     assert!(report.passed(), "{report}");
 }
 
@@ -65,7 +65,7 @@ fn frame_check_reports_a_label_that_cannot_fit() {
     let name = format!("drawing: database, name: {}", "W".repeat(80));
     let lesson = edited_example("drawing: database", &name);
     assert_fails(&lesson, LessonCheck::FramesAreLegible, "390x664");
-    assert!(!check::check_frames(&lesson).passed());
+    assert!(!faultline_verify::check_frames(&lesson).passed());
 }
 
 #[test]
@@ -145,7 +145,7 @@ fn term_check_reports_unused_and_unexplained_terms() {
     let mut lesson =
         edited_example("is a [majority](word:majority)", "is a majority, as in [Paxos](word:paxos)");
     "message-loss".clone_into(&mut lesson.slug);
-    assert!(check::check(&lesson).failures().all(|finding| finding.subject != "Paxos"));
+    assert!(faultline_verify::check(&lesson).failures().all(|finding| finding.subject != "Paxos"));
 }
 
 #[test]
@@ -215,7 +215,7 @@ pub fn example_step(blocks: &str, marker: &str) -> Lesson {
 /// Checks an [`example_step`]. Returns the number of findings whose subject contains `subject`, all of which must
 /// pass.
 fn check_example_step(blocks: &str, marker: &str, subject: &str) -> usize {
-    let report = check::check(&example_step(blocks, marker));
+    let report = faultline_verify::check(&example_step(blocks, marker));
     let findings = || report.findings.iter().filter(|finding| finding.subject.contains(subject));
     assert!(findings().all(|finding| finding.passed), "{report}");
     findings().count()
@@ -247,7 +247,7 @@ fn guide_documents_every_field_and_block() {
             assert!(is_documented, "field {field} of {block}");
         }
     }
-    for verb in faultline_lessons::Verb::ALL {
+    for verb in faultline_course::Verb::ALL {
         let name = serde_json::to_value(verb).unwrap();
         assert!(GUIDE.contains(&format!("`{}`", name.as_str().unwrap())), "{name}");
     }

@@ -1,6 +1,6 @@
 //! Tests for the lesson compiler, especially the locations and wording of its errors.
 
-use faultline_lessons::{Block, Inline, MAX_FILE_BYTES, Settings, compile, compile_all, schema};
+use faultline_course::{Block, Inline, MAX_FILE_BYTES, Settings, compile, compile_all, schema};
 
 const FRONT: &str = "---\nslug: a-lesson\ntitle: A lesson\nchapter: 6\nminutes: 7\nsummary: One.\n\
                      objectives: [see]\nprotocol: raft\nseed: 1\nlayout: ring\npalette: [crash]\n---\n";
@@ -306,7 +306,7 @@ fn renamed_nodes_accept_both_names() {
     let body = "## One\n\ntext\n\n```script\ncrash S1\nrestart Ana\nrun 1ms\n```\n";
     let text = file(body).replace("seed: 1", "seed: 1\nnames: { S1: Ana }\nnodes: 3");
     let lesson = compile("a.md", &text).unwrap();
-    let run = faultline_lessons::runner::prepare_step(&lesson, 0, &Settings::default()).unwrap();
+    let run = faultline_player::runner::prepare_step(&lesson, 0, &Settings::default()).unwrap();
     assert_eq!(run.timeline.world().view().nodes[0].id, "Ana");
     let text = text.replace("layout: ring", "layout: { tiers: [[Ana], [S2, S3]] }");
     assert!(compile("a.md", &text).is_ok(), "layouts accept display names too");
@@ -373,7 +373,7 @@ fn lesson_template_compiles() {
         .iter()
         .fold(template.to_owned(), |text, (name, value)| text.replace(&format!("__{name}__"), value));
     let lesson = compile("template.md", &text).unwrap_or_else(|error| panic!("{error}"));
-    let report = faultline_lessons::check::check(&lesson);
+    let report = faultline_verify::check(&lesson);
     let failures: Vec<&str> = report.failures().map(|finding| finding.subject.as_str()).collect();
     assert_eq!(failures, ["the last step", "the time", "the shape", "the quiz"], "{report}");
 }

@@ -1,8 +1,8 @@
 //! Tests that each incident reproduces its failure, and that its remedies have the consequences that it claims.
 
-use faultline_lessons::pacing::{Pacing, PlaybackMode};
-use faultline_lessons::runner::{Watcher, prepare_dial};
-use faultline_lessons::{Block, Lesson, content, plain_text};
+use faultline_course::{Block, Lesson, content, plain_text};
+use faultline_player::pacing::{Pacing, PlaybackMode};
+use faultline_player::runner::{Watcher, prepare_dial};
 
 /// The maximum screen time of a run.
 const MAX_RUN_MS: f64 = 16_000.0;
@@ -96,7 +96,7 @@ fn failures_reproduce_and_fixes_work() {
 #[test]
 fn frames_have_no_defects() {
     for incident in replays() {
-        let report = faultline_lessons::check::check_frames(&incident);
+        let report = faultline_verify::check_frames(&incident);
         assert!(report.passed() && !report.findings.is_empty(), "{}\n{report}", incident.slug);
     }
 }

@@ -1,20 +1,20 @@
 //! Runs all checks on every lesson, and verifies specific claims that lessons make.
 
 use faultline_catalog as catalog;
-use faultline_lessons::check::{Checker, LessonCheck, Report};
-use faultline_lessons::content::{self, LessonFile};
-use faultline_lessons::player::rehearse;
-use faultline_lessons::{
+use faultline_course::content::{self, LessonFile};
+use faultline_course::{
     Block, Inline, Lesson, LessonPart, Note, NoteAnchor, Provenance, RepairOutcome, Settings,
 };
+use faultline_player::player::rehearse;
 use faultline_scene::Tone;
 use faultline_sim::{Action, Predicate, Scenario, Script, Status, Timeline, Tree};
+use faultline_verify::{Checker, LessonCheck, Report};
 
 /// Returns the checks that apply to `lesson` but have no findings, and so prove nothing.
 pub fn vacuous_checks(lesson: &Lesson, report: &Report) -> Vec<LessonCheck> {
     let applies = |kind: &LessonCheck| match kind {
         LessonCheck::FixesHold => false,
-        LessonCheck::WrongBeliefsFail => lesson.steps.iter().any(faultline_lessons::Step::has_prediction),
+        LessonCheck::WrongBeliefsFail => lesson.steps.iter().any(faultline_course::Step::has_prediction),
         _ => true,
     };
     let has_findings = |kind: &LessonCheck| report.findings.iter().any(|finding| finding.check == *kind);
@@ -195,7 +195,7 @@ fn checks_every_cause_effect_combination() {
 }
 
 /// Returns the first goal.
-fn goal(lesson: &mut Lesson) -> &mut faultline_lessons::Goal {
+fn goal(lesson: &mut Lesson) -> &mut faultline_course::Goal {
     lesson.steps.iter_mut().flat_map(|step| &mut step.goals).next().expect("a goal")
 }
 
@@ -330,8 +330,8 @@ fn summary_map_evaluates_and_labels_each_run() {
 fn a_hidden_server_keeps_its_row_in_a_table_while_it_is_crashed() {
     let stage = "nodes: 3\nset: { clients: 0 }\nfigure: table\ncast: { S1: { hidden: true } }";
     let body = format!("## One\n\n```stage\n{stage}\n```\n\n```script\ncrash S1\nrun until leader\n```\n");
-    let lesson = faultline_lessons::compile("a.md", &crate::compiler::file(&body)).unwrap();
-    let scene = faultline_lessons::player::closing_still(&lesson.into()).unwrap().scene;
+    let lesson = faultline_course::compile("a.md", &crate::compiler::file(&body)).unwrap();
+    let scene = faultline_player::player::closing_still(&lesson.into()).unwrap().scene;
     let Some(faultline_model::Figure::Table(table)) = &scene.figure else { panic!("expected a table") };
     assert_eq!((scene.nodes.len(), table.rows.len()), (2, 3));
 }

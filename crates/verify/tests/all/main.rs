@@ -12,8 +12,8 @@ mod schema;
 mod translation;
 mod untrusted;
 
-use faultline_lessons::check::Checker;
-use faultline_lessons::{Lesson, content};
+use faultline_course::{Lesson, content};
+use faultline_verify::Checker;
 
 /// Returns `false` if `cargo xtask test <slug>` is testing some other protocol.
 fn is_selected(protocol: &str) -> bool {

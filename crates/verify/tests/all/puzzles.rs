@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use faultline_lessons::check::Checker;
-use faultline_lessons::player::move_keys;
-use faultline_lessons::task::{Referee, Ruling, generate_variants};
-use faultline_lessons::{Lesson, Puzzle, RepairOutcome, content, find_lesson};
+use faultline_course::{Lesson, Puzzle, RepairOutcome, content, find_lesson};
+use faultline_player::player::move_keys;
+use faultline_player::task::{Referee, Ruling, generate_variants};
+use faultline_verify::Checker;
 
 fn load(slug: &str) -> Lesson {
     content::lesson(slug).expect("the puzzle should exist").expect("the puzzle should compile")
@@ -69,7 +69,7 @@ fn repeated_variants_are_rejected() {
 #[test]
 fn generation_is_repeatable_and_needs_enough_positions() {
     let lesson = load("the-stuck-request");
-    let openings = |variants: &[faultline_lessons::Variant]| -> Vec<String> {
+    let openings = |variants: &[faultline_course::Variant]| -> Vec<String> {
         variants.iter().map(|variant| move_keys(&variant.opening).join("; ")).collect()
     };
     assert_eq!(openings(&generate_variants(&lesson).unwrap()), openings(&lesson.puzzle.unwrap().variants));

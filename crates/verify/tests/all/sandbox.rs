@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use faultline_catalog as catalog;
-use faultline_lessons::player::{Command, Input, Player, Transport};
-use faultline_lessons::runner::{LessonRunner, prepare_setup};
-use faultline_lessons::{Lesson, LessonProgress, Settings, content, sandbox};
+use faultline_course::{Lesson, Settings, content, sandbox};
+use faultline_player::LessonProgress;
+use faultline_player::player::{Command, Input, Player, Transport};
+use faultline_player::runner::{LessonRunner, prepare_setup};
+use faultline_player::sandbox::{adapt, default_scenario};
 use faultline_sim::{Scenario, Timeline, perform};
 
 #[test]
@@ -43,11 +45,11 @@ fn adopt(lesson: Lesson, timeline: &Timeline) -> Player {
 #[test]
 fn dares_survive_another_seed_but_not_another_knob() {
     let (authored, scenario) = raft();
-    assert!(sandbox::adapt(&authored, &Scenario { seed: 99, ..scenario.clone() }).steps[0].has_dares());
+    assert!(adapt(&authored, &Scenario { seed: 99, ..scenario.clone() }).steps[0].has_dares());
 
     let mut weakened = scenario;
     weakened.overrides.push(("persist-vote".to_owned(), "off".to_owned()));
-    let adapted = sandbox::adapt(&authored, &weakened);
+    let adapted = adapt(&authored, &weakened);
     assert!(adapted.steps[0].goals.is_empty() && adapted.is_run_of(0, &weakened));
     assert_eq!(adapted.layout_at(0), authored.layout_at(0));
     assert!(!setup(&adapted).is_empty(), "the clients are still at work");
@@ -57,8 +59,8 @@ fn dares_survive_another_seed_but_not_another_knob() {
 fn any_run_gets_handles_and_a_verdict() {
     let (authored, _) = raft();
     for entry in catalog::protocols() {
-        let scenario = sandbox::default_scenario(&catalog::describe(entry.slug).unwrap());
-        let adapted = sandbox::adapt(&authored, &scenario);
+        let scenario = default_scenario(&catalog::describe(entry.slug).unwrap());
+        let adapted = adapt(&authored, &scenario);
         let timeline = setup(&adapted);
         assert_eq!((timeline.scenario(), timeline.len()), (&scenario, 0));
         let (_, scene) = adopt(adapted, &timeline).staged_scene(&timeline);

@@ -1,9 +1,9 @@
 //! Tests for lesson translations.
 
-use faultline_lessons::check::Checker;
-use faultline_lessons::{
+use faultline_course::{
     Block, DefinedTerm, Inline, Lesson, Translation, TranslationProblem, chapters, compile, content,
 };
+use faultline_verify::Checker;
 
 use crate::compiler::file;
 

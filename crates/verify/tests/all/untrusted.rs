@@ -3,8 +3,9 @@
 
 use std::sync::LazyLock;
 
-use faultline_lessons::content::{self, LessonFile};
-use faultline_lessons::{Settings, compile, compile_all, runner};
+use faultline_course::content::{self, LessonFile};
+use faultline_course::{Settings, compile, compile_all};
+use faultline_player::runner;
 use proptest::prelude::*;
 
 use crate::compiler::{error, file};

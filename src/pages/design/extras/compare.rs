@@ -8,10 +8,10 @@ use js_sys::Date;
 use super::job::Job;
 use super::{Page, alert, invalid_document, results};
 use crate::pages::design::faults::keep_injections;
+use crate::platform::visit;
+use crate::platform::worker::{SimulateRequest, SimulateResponse};
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
-use crate::visit;
-use crate::widgets::{Icon, focus_on};
-use crate::worker::{SimulateRequest, SimulateResponse};
 
 /// The number of earlier versions to choose from.
 const MAX_VERSIONS: usize = 30;

@@ -6,10 +6,10 @@ use web_sys::{DataTransfer, File};
 
 use super::job::Job;
 use super::{Page, Visit, alert, dialog};
-use crate::exchange::on_drop_or_paste;
+use crate::platform::exchange::on_drop_or_paste;
+use crate::platform::worker::{SimulateRequest, SimulateResponse};
+use crate::ui::widgets::{FileButton, Icon, focus_on};
 use crate::ui::*;
-use crate::widgets::{FileButton, Icon, focus_on};
-use crate::worker::{SimulateRequest, SimulateResponse};
 
 /// The size of the largest file of traces.
 const MAX_FILE_MB: f64 = 32.0;

@@ -1,7 +1,7 @@
 //! A background job with a progress bar and a Cancel button.
 
+use crate::platform::worker::{SimulateRequest, SimulateResponse, WorkerTask, start_simulation};
 use crate::ui::*;
-use crate::worker::{SimulateRequest, SimulateResponse, WorkerTask, start_simulation};
 
 /// A slot for one job at a time.
 #[derive(Clone, Copy)]

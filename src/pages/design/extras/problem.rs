@@ -2,18 +2,18 @@
 
 use std::rc::Rc;
 
-use faultline_lessons::find_lesson;
+use faultline_course::find_lesson;
 use faultline_model::{ParamField, format};
 use faultline_system::file::Objectives;
 use faultline_system::{Problem, System};
 
 use super::job::Job;
 use super::{Page, Visit, alert, invalid_document};
-use crate::draft::{SavedWork, WorkKey};
-use crate::location::query_parameter;
+use crate::platform::draft::{SavedWork, WorkKey};
+use crate::platform::location::query_parameter;
+use crate::platform::worker::{Judgment, SimulateRequest, SimulateResponse};
+use crate::ui::widgets::{focus_on, reveal};
 use crate::ui::*;
-use crate::widgets::{focus_on, reveal};
-use crate::worker::{Judgment, SimulateRequest, SimulateResponse};
 
 /// The ID of the side panel's tab.
 pub const TAB: &str = "problem";
@@ -79,7 +79,7 @@ fn best_machines(work: &SavedWork) -> Option<usize> {
 
 /// Returns the `lang` attribute of the problems' own text, if it needs one.
 fn language() -> Option<&'static str> {
-    crate::language::active().map(|_| "en")
+    crate::platform::language::active().map(|_| "en")
 }
 
 /// Returns the way back to the assignment, if this is homework.

@@ -7,7 +7,7 @@ use faultline_system::report::percent;
 use faultline_system::{Compared, Difference, Summary, SystemFile};
 use leptos::html::Div;
 
-use crate::plot::{Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, legend};
+use crate::ui::plot::{Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, legend};
 use crate::ui::*;
 
 /// The lines of the baseline and of the design, and of the requests that both were sent.

@@ -6,11 +6,11 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::compare::Compare;
 use super::{Page, Visit, alert, dialog, invalid_document};
-use crate::exchange::{download, text_blob};
 use crate::pages::design::faults::keep_injections;
+use crate::platform::exchange::{download, text_blob};
 use crate::shell::{Snippet, SnippetFormat};
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
-use crate::widgets::{Icon, focus_on};
 
 /// Returns the text after `#s=` for what's on the page, or a sentence on why there is none. Reactive.
 fn fragment(page: Page, compare: Compare) -> Result<String, String> {
@@ -48,7 +48,7 @@ fn content(page: Page, compare: Compare, slug: Option<&'static str>) -> View {
         let link =
             format!("{site}design/{}#s={fragment}", slug.map(|slug| format!("{slug}/")).unwrap_or_default());
         let (slug, title) = ("design".to_owned(), tr!("A system in Faultline").to_owned());
-        let language = crate::language::active().map(str::to_owned);
+        let language = crate::platform::language::active().map(str::to_owned);
         let embed = Snippet { site, slug, title, language, run: Some(fragment), ..Snippet::default() };
         let contents = match compare.shown_baseline() {
             Some(_) => tr!("The link contains both designs and the seed, and opens this comparison."),

@@ -1,14 +1,14 @@
 //! Menu entries for messages and links.
 
+use faultline_course::Verb;
 use faultline_i18n::tr;
-use faultline_lessons::Verb;
 use faultline_model::{NodeId, SortedSet};
 use faultline_sim::{Action, InFlightMessage, LinkView, Status, WorldView};
 
 use super::super::form::Form;
 use super::{Entry, MenuAction, MenuContext, join_sections};
 use crate::session::StageConfig;
-use crate::widgets::Icon;
+use crate::ui::widgets::Icon;
 
 /// Returns the directed link from `from` to `to`, if the view includes it.
 pub fn find_link(view: &WorldView, from: NodeId, to: NodeId) -> Option<&LinkView> {

@@ -1,12 +1,12 @@
 //! Menu entries for nodes.
 
+use faultline_course::Verb;
 use faultline_i18n::{tr, translate};
-use faultline_lessons::Verb;
 use faultline_sim::{Action, Disk, NodeView, Status};
 
 use super::super::form::Form;
 use super::{Entry, MenuAction, MenuContext, join_sections};
-use crate::widgets::Icon;
+use crate::ui::widgets::Icon;
 
 /// The change in a clock's offset from one of the [`skew_entries`].
 const SKEW_STEP_US: i64 = 5_000_000;

@@ -3,7 +3,7 @@
 use faultline_i18n::msg;
 use faultline_model::OpForm;
 
-use crate::faults::fields::{Field, Values, Visibility};
+use crate::stage::faults::fields::{Field, Values, Visibility};
 
 /// The `(placeholder, field key, label)` of each placeholder that a template may contain.
 const PLACEHOLDERS: [(&str, &str, &str); 3] = [

@@ -5,7 +5,7 @@ use faultline_model::{Bandwidth, Clock, Duration, KnobKind, Latency, NodeId, Par
 use faultline_sim::{Action, Correction, WorldView};
 
 use super::Form;
-use crate::faults::fields::{Values, to_sentence};
+use crate::stage::faults::fields::{Values, to_sentence};
 
 /// Upper bound on message delays and disk latencies.
 const MAX_DELAY: Duration = Duration::secs(3_600);

@@ -2,6 +2,8 @@
 
 use std::sync::{Arc, LazyLock};
 
+use faultline_course::moves::{OpenMove, only_split};
+use faultline_course::{Lesson, RepairOutcome, compile, plain_text};
 use faultline_model::NodeId;
 use faultline_scene::{Gesture, Target};
 
@@ -10,8 +12,7 @@ use crate::player::playback::{FORGOTTEN_EVENTS, REWIND_EVENTS};
 use crate::player::rehearsal::Driver;
 use crate::player::{Command, Input, PrimaryAction, RunId};
 use crate::runner::Phase;
-use crate::task::{Adviser, Inquiry, OpenMove, only_split, solve};
-use crate::{Lesson, RepairOutcome, compile, plain_text};
+use crate::task::{Adviser, Inquiry, solve};
 
 const S1: NodeId = NodeId(0);
 const S2: NodeId = NodeId(1);

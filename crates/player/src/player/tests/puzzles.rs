@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use faultline_course::{Lesson, content};
+
 use crate::player::rehearsal::Driver;
 use crate::player::{Input, move_keys};
-use crate::{Lesson, content};
 
 const PAR: [&str; 4] = ["pay", "timeout Phone", "deliver Phone->Bank Request", "deliver Phone->Bank Request"];
 

@@ -1,12 +1,13 @@
 //! Answers the course's questions, and plays the runs behind its quizzes.
 
+use faultline_course::runs::run_script;
 use faultline_model::NodeId;
 use faultline_sim::Action;
 
 use super::remote::{COURSE, driver, find};
 use crate::player::rehearsal::Driver;
 use crate::player::{Command, Input, RunId, Transport};
-use crate::runner::{Phase, Screen, run_script};
+use crate::runner::{Phase, Screen};
 
 fn open(slug: &str, step: usize) -> Driver {
     let mut driver = driver(find(slug), step);

@@ -4,12 +4,12 @@ use std::sync::{Arc, LazyLock};
 
 use faultline_check::history::History;
 use faultline_check::manual_order::{first_mismatch, order_by_points, simplify};
+use faultline_course::{Lesson, Step, content};
 use faultline_scene::Tone;
 
 use crate::player::rehearsal::Driver;
 use crate::player::{Beat, Input, Presenter, RunId, Slide, SlideState, Turn, linearization_points};
 use crate::runner::Phase;
-use crate::{Lesson, Step, content};
 
 /// More presses than any lesson needs.
 const MAX_PRESSES: usize = 200;

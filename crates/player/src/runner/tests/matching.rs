@@ -1,7 +1,8 @@
 //! Tests for matching exercises.
 
+use faultline_course::{Matching, Pair};
+
 use super::*;
-use crate::{Matching, Pair};
 
 fn pair(cause: &str, effect: &str, script: &str, expectations: &str) -> Pair {
     let run = Trial { settings: Settings::default(), script: script.to_owned() };

@@ -1,5 +1,7 @@
 //! Tests for the runs behind answers and contrasts.
 
+use faultline_course::runs::PrepareError;
+
 use super::*;
 
 #[test]

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use faultline_course::{Lesson, content};
 use faultline_homework::{Assignment, Item, Options};
 use faultline_i18n::msg;
-use faultline_lessons::{Lesson, content};
 
 use super::references;
 use crate::pages::translated::Messages;
 use crate::pages::{escape, inlines_html};
 
-const PLAN: &str = include_str!("../../../../lessons/content/plan.txt");
+const PLAN: &str = include_str!("../../../../../content/plan.txt");
 /// The most puzzles in one week's assignment.
 const MAX_PUZZLES: usize = 5;
 /// The number of puzzles up to which a week is filled with those that have no variants.
@@ -179,7 +179,7 @@ impl Week {
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::{Puzzle, Variant};
+    use faultline_course::{Puzzle, Variant};
 
     use super::*;
 
@@ -188,7 +188,7 @@ mod tests {
     fn twelve_weeks_cover_every_lesson_once_and_in_order() {
         assert_eq!(weeks().count(), 12);
         let planned: Vec<&str> = weeks().flat_map(|week| week.lessons).collect();
-        assert_eq!(planned, faultline_lessons::all_lessons().map(|lesson| lesson.slug).collect::<Vec<_>>());
+        assert_eq!(planned, faultline_course::all_lessons().map(|lesson| lesson.slug).collect::<Vec<_>>());
     }
 
     /// The tests of `xtask` check that the assignments' links parse.

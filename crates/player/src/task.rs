@@ -1,0 +1,12 @@
+//! The search of open tasks, which finds hints, dead ends, pars and attacks on a repair.
+
+mod par;
+mod referee;
+mod repair;
+mod search;
+mod solution;
+
+pub use self::par::{generate_variants, prove_par};
+pub use self::referee::{Referee, Ruling};
+pub use self::repair::{Replay, prepare_attack, prepare_job, replay_attack};
+pub use self::search::{Advice, Adviser, Inquiry, MAX_POSITIONS, solve};
