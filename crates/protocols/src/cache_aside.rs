@@ -298,7 +298,6 @@ impl ProtocolDisplay for CacheAside {
             ["cache", "database"].map(|role| (global.node)(global.cast.node_with_role(role)).0);
         vec![
             Observable::new("cache.value", cache.value.as_deref().unwrap_or("empty")),
-            Observable::new("cache.deletes", cache.deletes),
             Observable::new("cache.rejected", cache.rejected.0),
             Observable::new("cache.late-set", u8::from(cache.is_late.0)),
             Observable::new("cache.leases", u8::from(global.params.leases)),

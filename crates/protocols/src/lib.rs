@@ -19,7 +19,6 @@ pub mod cache_aside;
 pub mod causal_broadcast;
 pub mod chain_replication;
 pub mod chord;
-mod clock_skew;
 pub mod clock_synchronization;
 pub mod consistent_hashing;
 pub mod crdt;

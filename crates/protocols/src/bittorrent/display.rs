@@ -109,23 +109,21 @@ impl ProtocolDisplay for BitTorrent {
             false => global.now.0,
         };
         let unavailable = unavailable(global);
-        let (mut peers, mut online, mut done, mut fooled, mut obtainable) = (0, 0, 0, 0, 0);
-        let (mut held, mut seeded, mut rejected, mut total_time, mut longest_time) = (0, 0, 0, 0, 0);
+        let (mut peers, mut online, mut done, mut fooled) = (0, 0, 0, 0);
+        let (mut held, mut seeded, mut rejected, mut longest_time) = (0, 0, 0, 0);
         for (node, peer, is_up) in swarm(global).filter(|(node, ..)| *node != SEED) {
             peers += 1;
             online += u64::from(is_up);
             done += u64::from(is_up && peer.file.pieces == knobs.all_pieces());
             fooled += u64::from(!peer.file.fakes().is_empty());
-            obtainable += u64::from(is_up) * peer.missing().difference(unavailable).len();
             held += peer.file.pieces.len();
             seeded += peer.file.seeded().len();
             rejected += peer.stats.0.rejections;
-            total_time = finish_time(node, peer).saturating_add(total_time);
             longest_time = finish_time(node, peer).max(longest_time);
         }
-        let (watched_pieces, watched_time, others) = match watched(global) {
-            Some((node, peer, _)) => (peer.file.pieces.len(), finish_time(node, peer), peers - 1),
-            None => (0, 0, peers),
+        let (watched_pieces, others) = match watched(global) {
+            Some((_, peer, _)) => (peer.file.pieces.len(), peers - 1),
+            None => (0, peers),
         };
         vec![
             Observable::new("peers.total", peers),
@@ -143,12 +141,9 @@ impl ProtocolDisplay for BitTorrent {
             Observable::new("pieces.held", held),
             Observable::new("pieces.rejected", rejected),
             Observable::new("pieces.unavailable", unavailable.len()),
-            Observable::new("pieces.obtainable", obtainable),
             Observable::new("pieces.percent-from-peers", percent(held - seeded, held)),
             Observable::new("watched.percent", percent(watched_pieces, knobs.pieces)),
-            Observable::new("watched.seconds", watched_time / 1_000_000),
             Observable::new("others.percent", percent(held - watched_pieces, knobs.pieces * others)),
-            Observable::new("others.seconds", (total_time - watched_time) / others.max(1) / 1_000_000),
         ]
     }
 }

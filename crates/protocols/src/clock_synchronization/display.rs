@@ -76,11 +76,9 @@ impl ProtocolDisplay for ClockSynchronization {
         let clock = |id| (global.clock)(id);
         let server = global.cast.node_with_role("time server");
         let offset_us = clock(id).reading(global.now) - clock(server).reading(global.now);
-        let bound = client.bound(clock(id).local(global.now), global.params).unwrap_or_default();
         vec![
             Observable::new("client.offset", offset_us / 1_000),
             Observable::new("client.error", format_offset(offset_us.abs())),
-            Observable::new("client.bound", format_offset(bound.0 as i64)),
             Observable::new("client.elapsed", format_offset(client.elapsed.map_or(0, |elapsed| elapsed.0))),
         ]
     }

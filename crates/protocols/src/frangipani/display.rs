@@ -127,10 +127,6 @@ impl ProtocolDisplay for Frangipani {
                         let cached = workstation.cache[directory].block.as_ref().map(contents);
                         add(&format!("{subject}.{directory}"), cached.unwrap_or_else(|| "none".to_owned()));
                     }
-                    add(
-                        &format!("{subject}.lock"),
-                        format!("{:?}", workstation.cache.todo.mode).to_lowercase(),
-                    );
                     let dirty =
                         Directory::ALL.iter().filter(|&&directory| workstation.cache[directory].dirty);
                     add(&format!("{subject}.dirty"), dirty.count().to_string());

@@ -144,7 +144,6 @@ impl ProtocolDisplay for Gfs {
         vec![
             Observable::new("master.requests", master.requests.0),
             Observable::new("master.clones", master.clones.len()),
-            Observable::new("master.under-replicated", under_replicated(master, global.params, global.cast)),
             Observable::new(
                 "chunkservers.served-mb",
                 servers().map(|server| server.served_mb.0).sum::<u64>(),
@@ -152,10 +151,6 @@ impl ProtocolDisplay for Gfs {
             Observable::new("chunks.under-replicated", chunks_with(0..goal)),
             Observable::new("chunks.single-replica", chunks_with(1..2)),
             Observable::new("chunks.lost", chunks_with(0..1)),
-            Observable::new(
-                "chunks.first-lost",
-                counts.iter().find(|(_, count)| *count == 0).map_or(0, |it| it.0),
-            ),
             Observable::new("chunk1.locations", global.cast.format_names(&listed).replace(' ', ",")),
             Observable::new(
                 "replicas.stale",

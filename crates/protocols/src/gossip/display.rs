@@ -72,7 +72,6 @@ impl ProtocolDisplay for Gossip {
     fn observables(global: &GlobalState<'_, Gossip>) -> Vec<Observable> {
         let live = global.live_nodes().count();
         let informed = global.live_nodes().filter(|(_, site)| !site.store.is_empty()).count();
-        let compared: u64 = global.nodes().map(|(_, site, _)| site.compared).sum();
         let spread = Spread::latest(global);
         let versions: SortedSet<_> = global
             .live_nodes()
@@ -83,7 +82,6 @@ impl ProtocolDisplay for Gossip {
             Observable::new("sites.informed", informed),
             Observable::new("sites.uninformed", live - informed),
             Observable::new("gossip.round", global.now.0 / global.params.round.0),
-            Observable::new("repair.comparisons", compared),
             Observable::new("update.versions", versions.len()),
             Observable::new("update.rounds", spread.and_then(|it| it.rounds(global)).unwrap_or(0)),
         ]

@@ -140,8 +140,6 @@ impl ProtocolDisplay for Kafka {
             ),
         ];
         for (number, broker) in (1..).zip(brokers(global)) {
-            let status = if (global.node)(broker.id).1 { "up" } else { "down" };
-            observables.push(Observable::new(format!("b{number}.status"), status));
             observables.push(Observable::new(format!("b{number}.log"), log(broker)));
             observables.push(Observable::new(
                 format!("b{number}.high-watermark"),

@@ -81,7 +81,6 @@ impl ProtocolDisplay for LamportClocks {
         let from_end = |index| events.iter().rev().nth(index).map_or(0, |event| event.timestamp.time);
         let (latest, previous) = (from_end(0), from_end(1));
         let receive = events.iter().rfind(|event| event.send.is_some());
-        let holders = global.live_nodes().filter(|(_, process)| process.in_critical_section());
         vec![
             Observable::new("events.latest", latest),
             Observable::new("events.previous", previous),
@@ -97,7 +96,6 @@ impl ProtocolDisplay for LamportClocks {
                 "receive.gain",
                 receive.and_then(|it| Some(it.timestamp.time as i64 - it.send?.time as i64)).unwrap_or(0),
             ),
-            Observable::new("lock.holders", holders.count()),
         ]
     }
 }

@@ -4,7 +4,6 @@ use faultline_model::{format, prelude::*};
 
 use super::properties::{GlobalRef, convergence, lost_writes, replicas, written_value};
 use super::{Client, Knobs, LastWriterWins, Msg, Op, Replica, Version};
-use crate::clock_skew::max_skew_ms;
 use crate::register::display_value;
 
 impl ProtocolDisplay for LastWriterWins {
@@ -67,7 +66,7 @@ impl ProtocolDisplay for LastWriterWins {
             Observable::new("writes.count", writes.count()),
             Observable::new("writes.lost", lost_writes(global).count()),
             Observable::new("replicas.agree", replicas_agree(global)),
-            Observable::new("clocks.skew-ms", max_skew_ms(global, replicas(global).map(|(id, ..)| id))),
+            Observable::new("clocks.skew-ms", max_skew_ms(global)),
         ];
         values.chain(totals).collect()
     }
@@ -123,6 +122,12 @@ impl Version {
             _ => card,
         }
     }
+}
+
+/// Returns the largest difference between the clocks of any two replicas, in whole milliseconds.
+fn max_skew_ms(global: &GlobalState<'_, LastWriterWins>) -> u64 {
+    let offsets = || replicas(global).map(|(id, ..)| (global.clock)(id).offset(global.now));
+    offsets().max().zip(offsets().min()).map_or(0, |(max, min)| max.abs_diff(min) / 1_000)
 }
 
 #[cfg(test)]

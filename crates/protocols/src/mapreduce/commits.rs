@@ -74,7 +74,7 @@ pub(super) fn graph(global: &Global<'_>) -> Option<Graph> {
 }
 
 /// Returns `true` if another worker's rename has replaced an output file that `worker` committed.
-pub(super) fn is_replaced(global: &Global<'_>, node: NodeId, worker: &Worker) -> bool {
+fn is_replaced(global: &Global<'_>, node: NodeId, worker: &Worker) -> bool {
     let mut files = worker.reduced.iter().filter_map(|it| coordinator_and_files(global).1.files.get(it));
     files.any(|file| file.iter().all(|segment| segment.writer != node))
 }

@@ -99,8 +99,6 @@ impl ProtocolDisplay for MapReduce {
         let now = (global.clock)(COORDINATOR).monotonic(global.now);
         let elapsed = |end: Option<Time>| end.unwrap_or(now).since(stats.started).0;
         let (counts, expected) = (file_system.totals(), sequential_counts(global.params));
-        let replaced =
-            workers(global).filter(|(node, worker, _)| commits::is_replaced(global, *node, worker));
         let status = match coordinator.failure {
             Some(_) => "failed",
             None if coordinator.is_finished() => "done",
@@ -108,7 +106,6 @@ impl ProtocolDisplay for MapReduce {
         };
         let mut observables = vec![
             Observable::new("job.status", status),
-            Observable::new("workers.excluded", coordinator.failures.excluded.len()),
             Observable::new("job.ms", elapsed(stats.finished) / 1_000),
             Observable::new("maps.seconds", elapsed(stats.maps_finished) / 1_000_000),
             Observable::new("job.backups", stats.backups),
@@ -117,10 +114,7 @@ impl ProtocolDisplay for MapReduce {
             Observable::new("maps.pending", u64::from(global.params.split_count()) - maps),
             Observable::new("maps.lost", stats.lost_maps),
             Observable::new("reduces.completed", reduces),
-            Observable::new("files.temporary", file_system.temporary.len()),
-            Observable::new("files.replaced", replaced.count()),
             Observable::new("words.counted", counts.values().sum::<u32>()),
-            Observable::new("words.expected", expected.values().sum::<u32>()),
         ];
         for (word, expected) in &expected {
             observables.push(Observable::new(format!("count.{word}"), counts.get(word).unwrap_or(&0)));

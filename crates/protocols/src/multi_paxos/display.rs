@@ -86,7 +86,6 @@ impl ProtocolDisplay for MultiPaxos {
         observables.extend([
             Observable::new("leader.prepares", total(|server| server.phases_completed.0[0])),
             Observable::new("leader.round-trips", total(|server| server.phases_completed.0.iter().sum())),
-            Observable::new("leader.queued", total(|server| server.queue.len() as u64)),
         ]);
         observables
     }

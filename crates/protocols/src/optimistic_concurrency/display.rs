@@ -104,7 +104,7 @@ impl ProtocolDisplay for OptimisticConcurrency {
     }
 
     fn observables(global: &Global<'_>) -> Vec<Observable> {
-        let [x, y, z] = NAMED_KEYS.map(|key| match (global.node)(primary_of(key, global.cast)).0 {
+        let [x, y, _] = NAMED_KEYS.map(|key| match (global.node)(primary_of(key, global.cast)).0 {
             Self::Primary(primary) => primary.get(key, global.params).value,
             _ => unreachable!("primaries come first in the cast"),
         });
@@ -118,7 +118,6 @@ impl ProtocolDisplay for OptimisticConcurrency {
             Observable::new("locking.lead", locking.saturating_sub(optimistic)),
             Observable::new("objects.x", x),
             Observable::new("objects.y", y),
-            Observable::new("objects.z", z),
             Observable::new("doctors.on-call", x.min(1) + y.min(1)),
             Observable::new("transactions.committed", global.ghost.commit_count()),
             Observable::new("transactions.aborted", aborts.sum::<u64>()),

@@ -90,7 +90,6 @@ impl ProtocolDisplay for Paxos {
         let values: SortedSet<Symbol> = chosen_votes(global).map(|(vote, _)| vote.value.clone()).collect();
         let first = chosen_votes(global).next().map(|(vote, _)| vote);
         let mut observables = vec![
-            Observable::new("ballots.started", global.ghost.ballots.len()),
             Observable::new("chosen.count", values.len()),
             value("chosen.value", first.map(|vote| &vote.value)),
             Observable::new("chosen.ballot", first.map_or(0, |vote| vote.ballot)),
@@ -102,10 +101,9 @@ impl ProtocolDisplay for Paxos {
                     Observable::new(name("promised"), acceptor.promised),
                     value(&name("accepted"), acceptor.accepted.as_ref().map(|vote| &vote.value)),
                 ]),
-                Paxos::Proposer(proposer) => observables.extend([
-                    Observable::new(name("promises"), proposer.promises.len()),
-                    value(&name("proposal"), proposer.proposal.as_ref()),
-                ]),
+                Paxos::Proposer(proposer) => {
+                    observables.push(value(&name("proposal"), proposer.proposal.as_ref()))
+                }
                 Paxos::Learner(_) => {}
             }
         }

@@ -78,8 +78,6 @@ impl ProtocolDisplay for QuorumRegister {
             _ => "idle".to_owned(),
         };
         vec![
-            Observable::new("quorum.r", r),
-            Observable::new("quorum.w", w),
             Observable::new("quorum.sum", r + w),
             Observable::new("quorum.overlap", overlap.join(", ")),
             Observable::new("write.replies", written.len()),

@@ -141,7 +141,6 @@ impl ProtocolDisplay for Raft {
                 elected.map_or("none", |(_, elected)| global.name(elected.leader)),
             ),
             Observable::new("leader.term", leader_term),
-            Observable::new("election.term", latest_term(global)),
             Observable::new("election.failed", latest_term(global).saturating_sub(leader_term)),
             Observable::new("servers.down", down.count()),
             Observable::new(
@@ -161,7 +160,6 @@ impl ProtocolDisplay for Raft {
             observables.extend([
                 Observable::new(name("term"), server.map_or(0, |server| server.current_term)),
                 Observable::new(name("last-index"), log.map_or(0, Log::last_index)),
-                Observable::new(name("last-term"), log.map_or(0, Log::last_term)),
                 Observable::new(name("last-entry"), text(log.and_then(|log| log.get(log.last_index())))),
                 Observable::new(name("overwritten"), text(overwritten.map(|(_, entry)| entry))),
             ]);

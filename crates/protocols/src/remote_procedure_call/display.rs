@@ -96,7 +96,6 @@ impl ProtocolDisplay for RemoteProcedureCall {
     /// - `threads.busy`, and `threads.past-check` for those that won't check their call's ID again
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let (_, bank) = bank(global);
-        let busy = bank.running.iter().flatten().count();
         let is_charged_with_error = |record: &OpRecord<Self>| {
             record.returned.is_some() && !is_confirmed(record) && bank.has_charged(record.id)
         };
@@ -107,8 +106,6 @@ impl ProtocolDisplay for RemoteProcedureCall {
                 credits(global).filter(|(record, _)| is_charged_with_error(record)).count(),
             ),
             Observable::new("duplicates.caught", bank.duplicates_caught.0),
-            Observable::new("threads.busy", busy),
-            Observable::new("threads.past-check", if global.params.checks_atomically() { 0 } else { busy }),
         ]
     }
 }

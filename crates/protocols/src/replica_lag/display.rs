@@ -50,19 +50,15 @@ impl ProtocolDisplay for ReplicaLag {
 
     /// Publishes the number of lost writes, and the latency in milliseconds of the latest completed read and write.
     fn observables(global: &Global<'_>) -> Vec<Observable> {
-        let latency_ms = |matches: fn(&Op) -> bool| {
-            let records = global.history.iter().filter(|record| matches(&record.op));
-            let mut latencies =
-                records.filter_map(|record| Some(record.returned.as_ref()?.1.0 - record.invoked.0));
-            latencies.next_back().unwrap_or(0) / 1_000
-        };
+        let writes = global.history.iter().filter(|record| matches!(record.op, Op::Write(..)));
+        let mut latencies =
+            writes.filter_map(|record| Some(record.returned.as_ref()?.1.0 - record.invoked.0));
         vec![
             Observable::new(
                 "writes.lost",
                 primary(global).map_or(0, |(_, server)| lost_writes(global, server)),
             ),
-            Observable::new("write.latency", latency_ms(|op| matches!(op, Op::Write(..)))),
-            Observable::new("read.latency", latency_ms(|op| matches!(op, Op::Read(..)))),
+            Observable::new("write.latency", latencies.next_back().unwrap_or(0) / 1_000),
         ]
     }
 }

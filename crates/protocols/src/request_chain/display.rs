@@ -121,12 +121,12 @@ impl ProtocolDisplay for RequestChain {
     }
 
     fn observables(global: &Global<'_>) -> Vec<Observable> {
-        let (mut status, mut elapsed_us, mut likes, mut pending, mut failed) = ("none", 0, 0, 0, 0);
+        let (mut status, mut elapsed_us, mut likes, mut failed) = ("none", 0, 0, 0);
         for record in page_loads(global) {
             let end = record.returned.as_ref().map_or(global.now, |(_, time)| *time);
             elapsed_us = end.0.saturating_sub(record.invoked.0);
             match record.returned {
-                None => (status, pending) = ("loading", pending + 1),
+                None => status = "loading",
                 Some((Ret::Likes(count), _)) => (status, likes) = ("loaded", count),
                 Some(_) => (status, failed) = ("error", failed + 1),
             }
@@ -144,7 +144,6 @@ impl ProtocolDisplay for RequestChain {
             Observable::new("page.likes", likes),
             Observable::new("photos.requests", requests.len()),
             Observable::new("photos.round-trip-ms", round_trip_us / 1_000),
-            Observable::new("pages.pending", pending),
             Observable::new("pages.failed", failed),
         ]
     }

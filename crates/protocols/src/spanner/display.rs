@@ -7,7 +7,6 @@ use super::leader::Leader;
 use super::properties::{Inversion, check_others};
 use super::replica::{Replica, Role, Store};
 use super::{Knobs, Msg, Outcome, Row, SHARD_NAMES, Sharding, Spanner, Writes, timeline};
-use crate::clock_skew::max_skew_ms;
 
 pub type Global<'a> = GlobalState<'a, Spanner>;
 
@@ -104,7 +103,6 @@ impl ProtocolDisplay for Spanner {
         let aborted = ghost.outcomes.values().filter(|&&outcome| outcome == Outcome::Aborted).count();
         let mut observables = vec![
             Observable::new("commit.count", ghost.outcomes.len() - aborted),
-            Observable::new("commit.aborted", aborted),
             Observable::new("commit.previous-ms", rounded_millis(ghost.last_commits[0].0)),
             Observable::new("commit.timestamp-ms", rounded_millis(ghost.last_commits[1].0)),
             Observable::new("read.values", &ghost.last_read),
@@ -112,7 +110,6 @@ impl ProtocolDisplay for Spanner {
                 "read.timestamp-us",
                 timeline::read_timestamps(global).last().map_or(0, |at| at.0),
             ),
-            Observable::new("clocks.skew-ms", max_skew_ms(global, replicas(global).map(|(id, ..)| id))),
         ];
         let sharding = Sharding::of(global.params, global.cast);
         for (shard, name) in (0..sharding.shards).zip(SHARD_NAMES) {

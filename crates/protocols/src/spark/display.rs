@@ -117,7 +117,6 @@ impl ProtocolDisplay for Spark {
             Observable::new("workers.lost", lost_workers(driver).len()),
             Observable::new("storage.reads", reads),
             Observable::new("result.centers", centers(driver).map_or_else(|| "none".to_owned(), join)),
-            Observable::new("result.rows", rows.len()),
             Observable::new("result.duplicated", duplicated.len()),
             Observable::new("result.missing", missing.len()),
             Observable::new("result.duplicated-rows", format_rows(&duplicated)),

@@ -2,7 +2,7 @@
 
 use faultline_model::prelude::*;
 
-use super::properties::{stream_states, undelivered};
+use super::properties::stream_states;
 use super::stream::OutstandingMap;
 use super::verdict::{abandoned, repeated};
 use super::{Decision, General, Knobs, Label, Msg, Receiver, Sender, UnreliableLink};
@@ -51,7 +51,6 @@ impl ProtocolDisplay for UnreliableLink {
         vec![
             Observable::new("sender.sent", sender.sent.len()),
             Observable::new("sender.unacknowledged", sender.unacknowledged.len()),
-            Observable::new("sender.timeouts", sender.timeouts.0),
             Observable::new(
                 "sender.abandoned",
                 match abandoned(sender, receiver) {
@@ -65,7 +64,6 @@ impl ProtocolDisplay for UnreliableLink {
             Observable::new("receiver.received", receiver.received.len()),
             Observable::new("receiver.gaps", receiver.missing.len()),
             Observable::new("receiver.discarded", receiver.discarded.0),
-            Observable::new("messages.undelivered", undelivered(sender, receiver).count()),
         ]
     }
 }

@@ -19,9 +19,6 @@ pub struct Sender {
     pub repeating: SortedMap<Label, u64>,
     /// Requests that complete when the message is acknowledged.
     pub pending: SortedMap<Label, Vec<OpId>>,
-    /// The number of times that an acknowledgment was overdue.
-    #[serde(skip)]
-    pub timeouts: DisplayOnly<u64>,
     /// The message that was given up on, until another is acknowledged.
     #[serde(skip)]
     pub abandoned: DisplayOnly<Option<Label>>,
@@ -85,7 +82,6 @@ impl Sender {
 
     pub(super) fn on_retry(&mut self, label: Label, cx: &mut Ctx<'_>) {
         if expects_ack(0, cx) {
-            self.timeouts.0 += 1;
             if !retransmit(&mut self.unacknowledged, label.clone(), cx) {
                 self.complete_requests(&label, &Response::Unknown, cx);
                 self.abandoned.0 = Some(label);

@@ -3,7 +3,7 @@
 use faultline_model::prelude::*;
 
 use super::client::Connection;
-use super::figures::{self, copies, silence};
+use super::figures::{self, silence};
 use super::properties::{check_no_orphaned_lock, live_clients, newest_tree, servers};
 use super::zab::State;
 use super::{Call, Client, Knobs, Lock, Msg, Op, Outcome, Path, Server, Tree, Znode, ZooKeeper};
@@ -116,7 +116,6 @@ impl ProtocolDisplay for ZooKeeper {
         let lag = live().map(|(_, server, _)| committed.saturating_sub(server.tree.applied)).max();
         let queue = newest_tree(global).map(|tree| tree.children(&Path::lock())).unwrap_or_default();
         let owners: Vec<NodeId> = queue.iter().filter_map(|(_, znode)| Some(znode.creator?.client)).collect();
-        let most_reads = live().map(|(_, server, _)| server.activity.0.reads).max();
         let completed = |is_counted: fn(&Op) -> bool| {
             let done = global
                 .history
@@ -139,9 +138,6 @@ impl ProtocolDisplay for ZooKeeper {
                 "lock.silence",
                 owners.first().and_then(|&owner| silence(global, owner)).unwrap_or(0),
             ),
-            Observable::new("busiest.reads", most_reads.unwrap_or(0)),
-            Observable::new("write.copies", copies(global).len()),
-            Observable::new("write.followers", copies(global).len().saturating_sub(1)),
         ]
     }
 }

@@ -150,13 +150,6 @@ pub(super) fn silence(global: &Global<'_>, client: NodeId) -> Option<u64> {
     Some((global.clock)(id).monotonic(global.now).0.saturating_sub(heard.0) / Duration::secs(1).0)
 }
 
-/// Returns the servers that have logged the most recent write.
-pub(super) fn copies(global: &Global<'_>) -> Vec<NodeId> {
-    let logged = || servers(global).filter_map(|(id, server, _)| Some((id, server.last_write()?.0)));
-    let latest = logged().map(|(_, zxid)| zxid).max();
-    logged().filter(|&(_, zxid)| Some(zxid) == latest).map(|(id, _)| id).collect()
-}
-
 /// Draws a tile for each read, first in the clients' lane and then in that of the server that answered it.
 pub(super) fn load(global: &Global<'_>) -> Figure {
     let tiles = |count: u64, card: Card| -> Vec<Bar> {

@@ -85,13 +85,10 @@ fn totals(state: &State<'_>, list: &mut List<'_>) {
         ("clients.failed", totals.failed),
         ("clients.pending", with_role("clients").map(|it| u64::from(it.0.gauges.pending)).sum()),
         ("clients.arrival-rate", arrival_rate(system.component(0), state.now) as u64),
-        ("cache.coalesced", with_role("cache").map(|it| u64::from(it.0.cache_counts().1)).sum()),
         ("servers.healthy", with_role("service").filter(|it| it.1 && !it.0.is_failing()).count() as u64),
         ("servers.utilization", offered_load(system, state.now).map_or(0, |(_, percent)| percent)),
         ("sessions.lost", count(state, state.cast.of_role("service"), Counter::SessionMisses)),
-        ("reads.stale", audit.stale_reads),
         ("writes.lost", audit.lost_writes),
-        ("writes.duplicated", audit.duplicate_effects),
     ] {
         list.add(name, &value);
     }
