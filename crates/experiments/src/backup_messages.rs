@@ -35,7 +35,7 @@ pub static EXPERIMENT: Experiment = Experiment {
 };
 
 /// Message counts derived from the protocol.
-const COUNTED: ClaimTemplate = ClaimTemplate {
+pub(crate) const COUNTED: ClaimTemplate = ClaimTemplate {
     reference: "replication-messages",
     tolerance: Tolerance::Exact,
     unit: Unit::Count,

@@ -2,10 +2,9 @@
 
 use faultline_sim::EventKind;
 
+use crate::backup_messages::COUNTED;
 use crate::harness::{invoke, node_id};
-use crate::{
-    Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
-};
+use crate::{Arm, Axis, Curve, CurveStyle, Experiment, Results, Trial, Unit};
 
 /// The number of servers in each arm.
 const SERVERS: [u16; 3] = [3, 5, 9];
@@ -47,15 +46,6 @@ pub static EXPERIMENT: Experiment = Experiment {
         COUNTED.claim("n = 9: hops from head to client", "n = 9 hops", 9.0, |results| mean(results, 2, HOPS)),
         COUNTED.claim("messages per read, for any n", "2", 2.0, |results| mean(results, 2, READ_MESSAGES)),
     ],
-};
-
-/// Message counts derived from the protocol.
-const COUNTED: ClaimTemplate = ClaimTemplate {
-    reference: "replication-messages",
-    tolerance: Tolerance::Exact,
-    unit: Unit::Count,
-    provenance: Provenance::Computed,
-    citation: "counted",
 };
 
 fn mean(results: &Results, arm: usize, measure: usize) -> f64 {

@@ -3,8 +3,8 @@
 use faultline_model::Duration;
 use faultline_sim::AnyWorld;
 
-use crate::chord_harness::{identifier, results, run_for, total};
-use crate::harness::{invoke, node_id, read_field};
+use crate::chord_harness::{identifier, results, run_for};
+use crate::harness::{invoke, node_id, read_field, read_observable};
 use crate::{Arm, Axis, ClaimTemplate, Curve, Experiment, Provenance, Results, Tolerance, Trial, Unit};
 
 /// A ring, and what a paper says about it.
@@ -103,7 +103,7 @@ fn compare(trial: &Trial<'_>) -> Vec<f64> {
             table.iter().enumerate().filter(|&(index, &id)| finger(index) == Some(id)).count();
     }
     let matching_owners = owners.iter().filter(|&&(key, id)| look_up(world, origin, key) == Some(id)).count();
-    let hops = total(world, "lookup.hops");
+    let hops = read_observable(world, "lookup.hops");
     let joining = node_id(world, newcomer.0);
     invoke(world, joining, "join");
     run_for(world, SETTLING_TIME);

@@ -54,9 +54,3 @@ pub(crate) fn results(world: &dyn AnyWorld) -> Vec<Option<u32>> {
     let lookups = world.history().into_iter().filter(|operation| operation.call.starts_with("lookup"));
     lookups.map(|lookup| identifier(&lookup.result?)).collect()
 }
-
-/// Returns the value of a numeric observable.
-pub(crate) fn total(world: &dyn AnyWorld, name: &str) -> f64 {
-    let observable = world.observables().into_iter().find(|observable| observable.name == name);
-    observable.and_then(|observable| observable.value.parse().ok()).expect("a numeric observable")
-}

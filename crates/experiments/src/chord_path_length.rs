@@ -2,7 +2,8 @@
 
 use faultline_model::{Duration, NodeId};
 
-use crate::chord_harness::{SOURCE, ring, run_for, start_lookup, total};
+use crate::chord_harness::{SOURCE, ring, run_for, start_lookup};
+use crate::harness::read_observable;
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -59,7 +60,7 @@ fn path_length(trial: &Trial<'_>) -> Vec<f64> {
         start_lookup(world, &nodes, &mut rng);
     }
     run_for(world, Duration::secs(1));
-    vec![total(world, "lookups.hops") / total(world, "lookups.answered") - 1.0]
+    vec![read_observable(world, "lookups.hops") / read_observable(world, "lookups.answered") - 1.0]
 }
 
 fn curves(results: &Results) -> Vec<Curve> {

@@ -1,9 +1,9 @@
 //! TrueTime's uncertainty over a poll interval, and the commit wait that it causes.
 
 use faultline_model::{Duration, Purpose, Time};
-use faultline_sim::{AnyWorld, run_to};
+use faultline_sim::run_to;
 
-use crate::harness::{invoke, node_id};
+use crate::harness::{invoke, node_id, read_observable};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -72,17 +72,11 @@ fn write_at_random_time(trial: &Trial<'_>) -> Vec<f64> {
     let delay = Duration(trial.rng(WRITE_TIME, 0).between(0, POLL_INTERVAL.0));
     let start = Time::ZERO + POLL_INTERVAL + Duration::millis(2) + delay;
     run_to(world.as_mut(), start);
-    let epsilon = observe_millis(world.as_ref(), "x.epsilon-us");
+    let epsilon = read_observable(world.as_ref(), "x.epsilon-us") / 1e3;
     let client = node_id(world.as_ref(), "C1");
     invoke(world.as_mut(), client, "write x=red");
     run_to(world.as_mut(), start + Duration::millis(100));
-    vec![observe_millis(world.as_ref(), "x.wait-us"), epsilon]
-}
-
-/// Reads an observable that is in microseconds, and converts it to milliseconds.
-fn observe_millis(world: &dyn AnyWorld, name: &str) -> f64 {
-    let observable = world.observables().into_iter().find(|it| it.name == name).expect("observable exists");
-    observable.value.parse::<f64>().expect("observable is a number") / 1e3
+    vec![read_observable(world.as_ref(), "x.wait-us") / 1e3, epsilon]
 }
 
 fn curves(results: &Results) -> Vec<Curve> {

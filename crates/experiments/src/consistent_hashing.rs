@@ -3,7 +3,7 @@
 use faultline_model::{Duration, NodeId, Purpose, Time};
 use faultline_sim::{AnyWorld, run_to};
 
-use crate::harness::invoke;
+use crate::harness::{invoke, read_observable};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -145,24 +145,19 @@ fn cluster(
     trial.world(PROTOCOL, servers, &[&common, knobs].concat())
 }
 
-fn observe(world: &dyn AnyWorld, name: &str) -> f64 {
-    let observable = world.observables().into_iter().find(|observable| observable.name == name);
-    observable.and_then(|found| found.value.parse().ok()).expect("the observable should be a number")
-}
-
 fn join_one_server(trial: &Trial<'_>) -> Vec<f64> {
     let partitioning = ["ring", "modulo"][trial.arm];
     let knobs = [("partitioning", partitioning), ("virtual-nodes", "100"), ("key-hash", "random")];
     let mut world = cluster(trial, 0, SERVERS, KEYS, &knobs);
     invoke(world.as_mut(), NodeId(SERVERS), "join");
     run_to(world.as_mut(), Time::ZERO + Duration::secs(1));
-    vec![observe(world.as_ref(), "keys.moved") / f64::from(KEYS)]
+    vec![read_observable(world.as_ref(), "keys.moved") / f64::from(KEYS)]
 }
 
 fn fullest_server(trial: &Trial<'_>) -> Vec<f64> {
     let count = VIRTUAL_NODE_COUNTS[trial.arm].to_string();
     let world = cluster(trial, 0, SERVERS, KEYS, &[("virtual-nodes", &count)]);
-    vec![observe(world.as_ref(), "fullest.keys") * f64::from(SERVERS) / f64::from(KEYS)]
+    vec![read_observable(world.as_ref(), "fullest.keys") * f64::from(SERVERS) / f64::from(KEYS)]
 }
 
 fn pool_rings(trial: &Trial<'_>) -> Vec<f64> {

@@ -74,14 +74,6 @@ impl Arm {
     pub const fn times(name: &'static str, times: u32) -> Arm {
         Arm { name, repeat: Repeat::Times(times) }
     }
-
-    /// Returns the number of trials that this arm runs for the `requested` number.
-    pub fn trials(&self, requested: u32) -> u32 {
-        match self.repeat {
-            Repeat::Once => 1,
-            Repeat::Times(times) => requested * times,
-        }
-    }
 }
 
 /// An axis of a figure.

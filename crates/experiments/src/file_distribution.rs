@@ -1,8 +1,8 @@
 //! The time to distribute a file with one server and with BitTorrent, compared with the lower bounds.
 
 use faultline_model::Duration;
-use faultline_sim::AnyWorld;
 
+use crate::harness::read_observable;
 use crate::{Arm, Axis, Claim, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit};
 
 const CITATION: &str = "Kurose and Ross §2.5";
@@ -93,11 +93,6 @@ const fn bound<const ARM: usize>(label: &'static str, printed: &'static str, sec
     }
 }
 
-fn observe(world: &dyn AnyWorld, name: &str) -> f64 {
-    let observable = world.observables().into_iter().find(|observable| observable.name == name);
-    observable.and_then(|observable| observable.value.parse().ok()).expect("a numeric observable")
-}
-
 fn distribute(trial: &Trial<'_>, crowds: &[u16]) -> Vec<f64> {
     let (peers, (_, upload)) = (crowds[trial.arm / DESIGNS.len()], DESIGNS[trial.arm % DESIGNS.len()]);
     let upload_knob = format!("{upload}Mbit/s");
@@ -119,14 +114,14 @@ fn distribute(trial: &Trial<'_>, crowds: &[u16]) -> Vec<f64> {
         ("announce-interval", "86400s"),
     ];
     let mut world = trial.world("bittorrent", peers, &[&design[..], &common].concat());
-    while observe(world.as_ref(), "peers.waiting") > 0.0 {
+    while read_observable(world.as_ref(), "peers.waiting") > 0.0 {
         let until = world.now() + Duration::secs(500);
         while world.next_due().is_some_and(|due| due <= until) {
             world.step();
         }
         world.wait(until);
     }
-    vec![observe(world.as_ref(), "swarm.ms")]
+    vec![read_observable(world.as_ref(), "swarm.ms")]
 }
 
 fn curves(results: &Results, crowds: &[u16]) -> Vec<Curve> {

@@ -1,9 +1,9 @@
 //! The time that GFS takes to re-replicate the chunks of failed chunkservers (§6.2.5).
 
 use faultline_model::{Duration, Time};
-use faultline_sim::{Action, AnyWorld, run_to};
+use faultline_sim::{Action, run_to};
 
-use crate::harness::node_id;
+use crate::harness::{node_id, read_observable};
 use crate::{Arm, Axis, ClaimTemplate, Experiment, Provenance, Tolerance, Trial, Unit};
 
 /// The size of the paper's cluster B (Table 2).
@@ -100,14 +100,6 @@ const PAPER: ClaimTemplate = ClaimTemplate {
 const SAMPLE_INTERVAL: Duration = Duration::secs(5);
 const TIME_LIMIT: Duration = Duration::secs(3_600);
 
-fn observe<const N: usize>(world: &dyn AnyWorld, names: [&str; N]) -> [f64; N] {
-    let observables = world.observables();
-    names.map(|name| {
-        let observable = observables.iter().find(|observable| observable.name == name);
-        observable.and_then(|it| it.value.parse().ok()).unwrap_or_else(|| panic!("{name} is not a number"))
-    })
-}
-
 fn crash_and_recover(trial: &Trial<'_>) -> Vec<f64> {
     let failure = &FAILURES[trial.arm];
     let focus = failure.servers.len().to_string();
@@ -127,7 +119,8 @@ fn crash_and_recover(trial: &Trial<'_>) -> Vec<f64> {
     }
     let (mut elapsed, mut peak_clones) = (Duration::ZERO, 0.0_f64);
     loop {
-        let [at_risk, clones] = observe(world.as_ref(), [failure.at_risk, "master.clones"]);
+        let [at_risk, clones] =
+            [failure.at_risk, "master.clones"].map(|name| read_observable(world.as_ref(), name));
         peak_clones = peak_clones.max(clones);
         if at_risk == 0.0 || elapsed >= TIME_LIMIT {
             assert!(elapsed > Duration::ZERO, "the failure should put some chunks at risk");

@@ -2,6 +2,7 @@
 
 use faultline_model::{Duration, Time};
 
+use crate::harness::read_observable;
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -93,11 +94,7 @@ fn run(trial: &Trial<'_>, mode: &str) -> (f64, f64) {
     while world.next_due().is_some_and(|due| due <= Time(RUN_TIME.0)) {
         world.step();
     }
-    let observables = world.observables();
-    let count = |name: &str| {
-        let observable = observables.iter().find(|observable| observable.name == name);
-        observable.and_then(|observable| observable.value.parse().ok()).expect("a numeric observable")
-    };
+    let count = |name| read_observable(world.as_ref(), name);
     (count("transactions.committed"), count("transactions.aborted"))
 }
 

@@ -50,13 +50,6 @@ impl Sample {
         self.sorted.iter().sum::<f64>() / self.sorted.len() as f64
     }
 
-    /// Returns the sample standard deviation, with Bessel's correction.
-    pub fn std_dev(&self) -> f64 {
-        let mean = self.mean();
-        let sum_of_squares: f64 = self.sorted.iter().map(|value| (value - mean) * (value - mean)).sum();
-        (sum_of_squares / (self.sorted.len() as f64 - 1.0)).sqrt()
-    }
-
     /// Returns the `q`-quantile, for `q` from 0 to 1, using the nearest-rank method.
     pub fn quantile(&self, q: f64) -> f64 {
         let rank = libm::ceil(q * self.sorted.len() as f64) as usize;
@@ -110,7 +103,6 @@ mod tests {
         assert_eq!((sample.mean(), sample.median(), sample.max(), sample.min()), (2.5, 2.0, 4.0, 1.0));
         assert_eq!((sample.quantile(0.75), sample.quantile(0.76)), (3.0, 4.0));
         assert_eq!(sample.fraction(|value| value > 1.5), 0.75);
-        assert!((sample.std_dev() - 1.290_994).abs() < 1e-6);
         assert_eq!(sample.cdf(9), [(1.0, 0.25), (2.0, 0.5), (3.0, 0.75), (4.0, 1.0)]);
         assert_eq!(sample.cdf(2), [(2.0, 0.5), (4.0, 1.0)]);
     }
