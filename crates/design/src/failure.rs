@@ -2,7 +2,7 @@
 
 use faultline_i18n::{tr, translate};
 use faultline_model::{Duration, Time};
-use faultline_system::live::{ComponentState, FaultKind, Snapshot};
+use faultline_system::live::{ComponentState, InjectionKind, Snapshot};
 use faultline_system::report::{Cause, Trace};
 
 use crate::condition;
@@ -39,9 +39,9 @@ pub(crate) fn describe(component: &str, cause: Cause) -> String {
 }
 
 /// Returns the fault that keeps all of a component's machines from replying, if there is one.
-pub(crate) fn silencing_fault(state: &ComponentState) -> Option<FaultKind> {
-    let affects_all = |fault: &FaultKind| state.machines.iter().all(|it| it.faults.contains(fault));
-    [FaultKind::Crash, FaultKind::Pause, FaultKind::Isolate].into_iter().find(affects_all)
+pub(crate) fn silencing_fault(state: &ComponentState) -> Option<InjectionKind> {
+    let affects_all = |fault: &InjectionKind| state.machines.iter().all(|it| it.faults.contains(fault));
+    [InjectionKind::Crash, InjectionKind::Pause, InjectionKind::Isolate].into_iter().find(affects_all)
 }
 
 /// Returns the translated reason that a request failed, if it did.

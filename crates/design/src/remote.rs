@@ -4,7 +4,7 @@
 
 use faultline_model::{Duration, Time};
 use faultline_system::System;
-use faultline_system::live::{FaultKind, Live, Snapshot};
+use faultline_system::live::{InjectionKind, Live, Snapshot};
 use faultline_system::report::Trace;
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +16,7 @@ pub enum Command {
     /// Switches to another version of the file. See [`Live::redesign`].
     Redesign(String),
     /// Starts or ends a fault. See [`Live::inject`].
-    Inject(FaultKind, String, bool),
+    Inject(InjectionKind, String, bool),
     /// See [`Live::rewind`].
     Rewind(Time),
     /// Asks for [`Reply::traces`].

@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use faultline_system::live::{CallRates, FaultKind, MachineState, Snapshot};
+use faultline_system::live::{CallRates, InjectionKind, MachineState, Snapshot};
 
 use crate::layout::Layout;
 
@@ -68,7 +68,7 @@ impl Traffic {
     pub fn advance(&mut self, layout: &Layout, snapshot: &Snapshot, seconds: f64) {
         self.lanes.resize(layout.wires.len(), Lane::default());
         for (lane, wire) in self.lanes.iter_mut().zip(&layout.wires) {
-            let is_down = |machine: &MachineState| machine.faults.contains(&FaultKind::Crash);
+            let is_down = |machine: &MachineState| machine.faults.contains(&InjectionKind::Crash);
             let caller = snapshot.components.get(&wire.caller);
             // The rates are a few seconds old, but a crash stops the calls at once.
             let running = caller.filter(|it| it.machines.is_empty() || !it.machines.iter().all(is_down));

@@ -3,7 +3,7 @@
 use faultline_i18n::tr;
 use faultline_model::{Tone, format};
 use faultline_system::SystemFile;
-use faultline_system::live::{Busiest, FaultKind, Figures, Snapshot};
+use faultline_system::live::{Busiest, Figures, InjectionKind, Snapshot};
 use faultline_system::report::percent;
 
 use crate::retries::Retries;
@@ -108,17 +108,17 @@ pub fn is_zone_down(snapshot: &Snapshot, graph: &Graph, zone: u16) -> bool {
     let servers = graph.components.iter().filter(|it| it.kind != Kind::Clients);
     let machines = servers.filter_map(|it| snapshot.components.get(&it.name)).flat_map(|it| &it.machines);
     let mut members = machines.filter(|it| it.zone == Some(zone)).peekable();
-    members.peek().is_some() && members.all(|it| it.faults.contains(&FaultKind::Crash))
+    members.peek().is_some() && members.all(|it| it.faults.contains(&InjectionKind::Crash))
 }
 
 /// Returns the translated state of a machine that has a fault, such as "down".
-pub fn condition(fault: FaultKind) -> &'static str {
+pub fn condition(fault: InjectionKind) -> &'static str {
     match fault {
-        FaultKind::Crash => tr!("down"),
-        FaultKind::Pause => tr!("paused"),
-        FaultKind::Slow => tr!("slow"),
-        FaultKind::Isolate => tr!("cut off"),
-        FaultKind::Fail | FaultKind::Flush => tr!("failing"),
+        InjectionKind::Crash => tr!("down"),
+        InjectionKind::Pause => tr!("paused"),
+        InjectionKind::Slow => tr!("slow"),
+        InjectionKind::Isolate => tr!("cut off"),
+        InjectionKind::Fail | InjectionKind::Flush => tr!("failing"),
     }
 }
 

@@ -75,7 +75,7 @@ pub struct Stage {
     /// Knobs that add to or replace the exercise's.
     pub set: BTreeMap<String, String>,
     /// The faults that random runs may inject.
-    pub faults: Vec<Fault>,
+    pub faults: Vec<FailureMode>,
     /// The nodes that random runs may crash or pause. Empty means all of them.
     pub targets: Vec<String>,
     /// Hand-written schedules, which must not depend on the names of a solution's messages or timers.
@@ -86,7 +86,7 @@ pub struct Stage {
     pub requests: u32,
     /// The maximum number of events in a random run, before it settles.
     pub steps: u32,
-    /// The number of handler calls to spend on guided exploration, which needs the fault [`Fault::Reorder`].
+    /// The number of handler calls to spend on guided exploration, which needs the fault [`FailureMode::Reorder`].
     /// The drills that follow it add up to 20%.
     pub explore: u32,
     /// Request templates that replace the exercise's.
@@ -133,10 +133,10 @@ impl Default for Stage {
     }
 }
 
-/// A kind of fault that random runs may inject.
+/// One part of a stage's failure model. The judge turns it into the engine's actions, or into an order of events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Fault {
+pub enum FailureMode {
     /// Messages take arbitrarily long and arrive in any order.
     Reorder,
     /// Messages arrive more than once.
@@ -220,7 +220,7 @@ impl Exercise {
 
 impl Stage {
     /// Returns `true` if random runs may inject `fault`.
-    pub fn allows(&self, fault: Fault) -> bool {
+    pub fn allows(&self, fault: FailureMode) -> bool {
         self.faults.contains(&fault)
     }
 }

@@ -45,7 +45,7 @@ use self::plan::Plan;
 pub use self::report::{Failure, Report, StageReport, StageStatus, Step, Verdict};
 use self::shrinker::Shrinker;
 pub use crate::CodeError;
-use crate::exercise::{Exercise, ExerciseError, Fault};
+use crate::exercise::{Exercise, ExerciseError, FailureMode};
 use crate::{ErrorKind, Node, inspect};
 
 const ADVERSARY: Purpose = Purpose::new("lab adversary");
@@ -260,7 +260,7 @@ impl Judge {
             let scenario = scenario(&self.exercise, plan, &self.source, self.report.variant, index);
             let world: Box<dyn Any> = crate::build(&scenario).expect("the plan is valid").fork_for_search();
             let mut start = Execution::new(*world.downcast::<World<Node>>().expect("it's the lab's world"));
-            if plan.stage.allows(Fault::Reorder) {
+            if plan.stage.allows(FailureMode::Reorder) {
                 start.timing = Timing::Arbitrary;
             }
             self.starts.push(start);
@@ -307,7 +307,7 @@ impl Judge {
     /// Replays a search's counterexample, with natural timing if possible. Returns `None` if no timing allows it,
     /// which happens if it needs a disk write to take longer than the disk's latency.
     fn reproduce(&mut self, mut untimed: Execution, counterexample: &Counterexample) -> Option<Execution> {
-        let timers_fire_early = self.plans[self.stage].stage.allows(Fault::EarlyTimers);
+        let timers_fire_early = self.plans[self.stage].stage.allows(FailureMode::EarlyTimers);
         untimed.timing = Timing::Instant;
         for action in &counterexample.actions {
             if let Some(step) = untimed.move_for(action, timers_fire_early) {

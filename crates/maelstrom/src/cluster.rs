@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::Error;
 use crate::clients::check_reply_type;
-use crate::journal::Fault;
+use crate::journal::NemesisOp;
 use crate::message::Message;
 use crate::network::{Address, Packet};
 use crate::options::Options;
@@ -138,18 +138,18 @@ impl<'a> Cluster<'a> {
     }
 
     /// Carries out a fault if it concerns a node.
-    pub fn apply(&mut self, now: Duration, fault: &Fault) -> Result<(), Error> {
+    pub fn apply(&mut self, now: Duration, fault: &NemesisOp) -> Result<(), Error> {
         match *fault {
-            Fault::Kill(node) => {
+            NemesisOp::Kill(node) => {
                 self.nodes[node] = Node { incarnation: self.nodes[node].incarnation + 1, ..Node::default() };
             }
-            Fault::Restart(node) => self.start(now, node)?,
-            Fault::Pause(node) | Fault::Resume(node) => {
-                let is_paused = matches!(fault, Fault::Pause(_));
+            NemesisOp::Restart(node) => self.start(now, node)?,
+            NemesisOp::Pause(node) | NemesisOp::Resume(node) => {
+                let is_paused = matches!(fault, NemesisOp::Pause(_));
                 self.nodes[node].process.iter().for_each(|process| process.set_paused(is_paused));
                 self.nodes[node].state = if is_paused { State::Paused } else { State::Ready };
             }
-            Fault::Partition(_) | Fault::Heal => {}
+            NemesisOp::Partition(_) | NemesisOp::Heal => {}
         }
         Ok(())
     }

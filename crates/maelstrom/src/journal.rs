@@ -53,9 +53,9 @@ pub enum DropReason {
     NodeDown,
 }
 
-/// A fault, or the end of one. Nodes are indexes into the run's list of nodes.
+/// An operation of the nemesis, which starts or ends a fault. Nodes are indexes into the run's list of nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum NemesisOp {
     /// Cuts the link between each pair of nodes, in both directions. The lower index comes first.
     Partition(Vec<(usize, usize)>),
     /// Ends the partition.
@@ -78,7 +78,7 @@ pub struct Journal {
     /// The number of earlier messages that were discarded to save memory.
     pub forgotten: u64,
     /// The faults and their times, in order.
-    pub faults: Vec<(Duration, Fault)>,
+    pub faults: Vec<(Duration, NemesisOp)>,
 }
 
 impl Journal {

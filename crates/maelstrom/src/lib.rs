@@ -35,7 +35,7 @@ use std::{fs, io};
 
 pub use cleanup::Cleanup;
 pub use network::MessageCounts;
-pub use options::{Concurrency, FaultKind, FaultOptions, LatencyDistribution, Options, OutputOptions};
+pub use options::{Concurrency, FaultOptions, LatencyDistribution, NemesisKind, Options, OutputOptions};
 pub use report::{Latencies, Misbehavior, OperationStats, Report};
 pub use runner::{Observer, Progress};
 pub use store::Files;

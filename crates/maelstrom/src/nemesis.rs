@@ -4,15 +4,15 @@ use std::time::Duration;
 
 use faultline_model::Rng;
 
-use crate::journal::Fault;
-use crate::options::{FaultKind, Options};
+use crate::journal::NemesisOp;
+use crate::options::{NemesisKind, Options};
 
 /// One kind of fault, which is alternately active and inactive.
 struct Schedule {
-    kind: FaultKind,
+    kind: NemesisKind,
     next_change: Duration,
     /// The steps that end the active fault. Empty between faults.
-    repairs: Vec<Fault>,
+    repairs: Vec<NemesisOp>,
 }
 
 pub(crate) struct Nemesis {
@@ -27,9 +27,11 @@ impl Nemesis {
     /// Creates a nemesis for a test that begins at `now`. Each kind of fault first strikes in the test's first half.
     pub fn new(options: &Options, now: Duration, mut rng: Rng) -> Nemesis {
         let (interval, node_count) = (options.faults.nemesis_interval, options.node_names().len());
-        let schedules = [FaultKind::Partition, FaultKind::Pause, FaultKind::Kill]
+        let schedules = [NemesisKind::Partition, NemesisKind::Pause, NemesisKind::Kill]
             .into_iter()
-            .filter(|kind| options.faults.injects(*kind) && (*kind != FaultKind::Partition || node_count > 1))
+            .filter(|kind| {
+                options.faults.injects(*kind) && (*kind != NemesisKind::Partition || node_count > 1)
+            })
             .map(|kind| {
                 let delay = interval.min(options.time_limit / 2).mul_f64(0.2 + 0.6 * rng.next_f64());
                 Schedule { kind, next_change: now + delay, repairs: Vec::new() }
@@ -39,24 +41,28 @@ impl Nemesis {
     }
 
     /// Returns the faults and repairs that are due. Only nodes in `healthy` are paused or killed.
-    pub fn poll(&mut self, now: Duration, mut healthy: Vec<usize>) -> Vec<Fault> {
+    pub fn poll(&mut self, now: Duration, mut healthy: Vec<usize>) -> Vec<NemesisOp> {
         let mut faults = Vec::new();
         for schedule in self.schedules.iter_mut().filter(|schedule| schedule.next_change <= now) {
             schedule.next_change = now + self.interval.mul_f64(0.5 + self.rng.next_f64());
             if !schedule.repairs.is_empty() {
                 faults.append(&mut schedule.repairs);
-            } else if schedule.kind == FaultKind::Partition {
+            } else if schedule.kind == NemesisKind::Partition {
                 // Flooding gets around a ring without any retries, and a short test has only one partition.
                 let allows_ring = std::mem::replace(&mut self.has_partitioned, true);
-                faults.push(Fault::Partition(random_partition(self.node_count, allows_ring, &mut self.rng)));
-                schedule.repairs.push(Fault::Heal);
+                faults.push(NemesisOp::Partition(random_partition(
+                    self.node_count,
+                    allows_ring,
+                    &mut self.rng,
+                )));
+                schedule.repairs.push(NemesisOp::Heal);
             } else {
                 self.rng.shuffle(&mut healthy);
                 let minority = self.rng.between(1, ((self.node_count as u64 - 1) / 2).max(1)) as usize;
                 for node in healthy.drain(..minority.min(healthy.len())) {
                     let (fault, repair) = match schedule.kind {
-                        FaultKind::Pause => (Fault::Pause(node), Fault::Resume(node)),
-                        _ => (Fault::Kill(node), Fault::Restart(node)),
+                        NemesisKind::Pause => (NemesisOp::Pause(node), NemesisOp::Resume(node)),
+                        _ => (NemesisOp::Kill(node), NemesisOp::Restart(node)),
                     };
                     faults.push(fault);
                     schedule.repairs.push(repair);
@@ -67,7 +73,7 @@ impl Nemesis {
     }
 
     /// Returns the steps that end all active faults.
-    pub fn finish(self) -> Vec<Fault> {
+    pub fn finish(self) -> Vec<NemesisOp> {
         self.schedules.into_iter().flat_map(|schedule| schedule.repairs).collect()
     }
 }
@@ -88,9 +94,9 @@ fn random_partition(count: usize, allows_ring: bool, rng: &mut Rng) -> Vec<(usiz
 }
 
 /// Describes a fault as a lowercase clause.
-pub(crate) fn describe(fault: &Fault, names: &[String]) -> String {
+pub(crate) fn describe(fault: &NemesisOp, names: &[String]) -> String {
     match fault {
-        Fault::Partition(links) => {
+        NemesisOp::Partition(links) => {
             let reachable = |a: usize| -> Vec<&str> {
                 let nodes = (0..names.len()).filter(|&b| links.binary_search(&(a.min(b), a.max(b))).is_err());
                 nodes.map(|b| names[b].as_str()).collect()
@@ -103,11 +109,11 @@ pub(crate) fn describe(fault: &Fault, names: &[String]) -> String {
                 _ => "partition into a ring, in which each node reaches a different majority".to_owned(),
             }
         }
-        Fault::Heal => "heal the partition".to_owned(),
-        Fault::Kill(node) => format!("kill {}", names[*node]),
-        Fault::Restart(node) => format!("restart {}", names[*node]),
-        Fault::Pause(node) => format!("pause {}", names[*node]),
-        Fault::Resume(node) => format!("resume {}", names[*node]),
+        NemesisOp::Heal => "heal the partition".to_owned(),
+        NemesisOp::Kill(node) => format!("kill {}", names[*node]),
+        NemesisOp::Restart(node) => format!("restart {}", names[*node]),
+        NemesisOp::Pause(node) => format!("pause {}", names[*node]),
+        NemesisOp::Resume(node) => format!("resume {}", names[*node]),
     }
 }
 
@@ -129,7 +135,7 @@ mod tests {
             let links = random_partition(count, true, &mut rng(seed));
             assert!(!links.is_empty());
             let names: Vec<_> = (0..count).map(|node| node.to_string()).collect();
-            if describe(&Fault::Partition(links.clone()), &names).contains("ring") {
+            if describe(&NemesisOp::Partition(links.clone()), &names).contains("ring") {
                 rings += 1;
                 let reach = |node| count - links.iter().filter(|(a, b)| *a == node || *b == node).count();
                 assert!((0..count).all(|node| reach(node) > count / 2), "{links:?}");
@@ -156,12 +162,12 @@ mod tests {
             let ticks = (0..100).map(|tick| Duration::from_millis(100 * tick));
             let mut faults: Vec<_> = ticks.flat_map(|now| nemesis.poll(now, vec![1, 3])).collect();
             faults.extend(nemesis.finish());
-            let count = |test: fn(&Fault) -> bool| faults.iter().filter(|fault| test(fault)).count();
+            let count = |test: fn(&NemesisOp) -> bool| faults.iter().filter(|fault| test(fault)).count();
             let (partitions, kills) =
-                (count(|f| matches!(f, Fault::Partition(_))), count(|f| matches!(f, Fault::Kill(_))));
+                (count(|f| matches!(f, NemesisOp::Partition(_))), count(|f| matches!(f, NemesisOp::Kill(_))));
             assert!(partitions > 0 && kills > 0);
-            assert_eq!(count(|f| *f == Fault::Heal), partitions);
-            assert_eq!(count(|f| matches!(f, Fault::Restart(1 | 3))), kills);
+            assert_eq!(count(|f| *f == NemesisOp::Heal), partitions);
+            assert_eq!(count(|f| matches!(f, NemesisOp::Restart(1 | 3))), kills);
         }
     }
 }

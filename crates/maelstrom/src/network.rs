@@ -7,9 +7,9 @@ use std::time::Duration;
 use faultline_model::Rng;
 use serde::Serialize;
 
-use crate::journal::{DropReason, Fate, Fault, Journal, MessageRecord};
+use crate::journal::{DropReason, Fate, Journal, MessageRecord, NemesisOp};
 use crate::message::Message;
-use crate::options::{FaultKind, FaultOptions, LatencyDistribution};
+use crate::options::{FaultOptions, LatencyDistribution, NemesisKind};
 use crate::services::Service;
 
 /// The most by which a duplicate trails its original, apart from latency.
@@ -128,8 +128,8 @@ impl Network {
                 && self.options.injects(kind)
                 && self.rng.next_f64() < probability
         };
-        let is_lost = strikes(FaultKind::Loss, self.options.loss_probability);
-        let is_duplicated = strikes(FaultKind::Duplicate, self.options.duplicate_probability);
+        let is_lost = strikes(NemesisKind::Loss, self.options.loss_probability);
+        let is_duplicated = strikes(NemesisKind::Duplicate, self.options.duplicate_probability);
         for copy in 0..=u8::from(is_duplicated && !is_lost) {
             let number = self.journal.record(MessageRecord {
                 src: self.names[&from].clone(),
@@ -196,13 +196,13 @@ impl Network {
     }
 
     /// Records a fault, and carries it out if it concerns the network.
-    pub fn apply(&mut self, now: Duration, fault: &Fault) {
+    pub fn apply(&mut self, now: Duration, fault: &NemesisOp) {
         match fault {
-            Fault::Partition(links) => {
+            NemesisOp::Partition(links) => {
                 self.cut_links.clone_from(links);
                 self.cut_links.sort_unstable();
             }
-            Fault::Heal => self.cut_links.clear(),
+            NemesisOp::Heal => self.cut_links.clear(),
             _ => {}
         }
         self.journal.faults.push((now, fault.clone()));
@@ -282,13 +282,13 @@ mod tests {
     #[test]
     fn a_partition_cuts_both_directions_even_for_forwarded_requests() {
         let mut network = network("");
-        network.apply(Duration::ZERO, &Fault::Partition(vec![(0, 2), (0, 1)]));
+        network.apply(Duration::ZERO, &NemesisOp::Partition(vec![(0, 2), (0, 1)]));
         let delivered =
             [("n0", "n1"), ("n2", "n0"), ("n1", "n2")].map(|(a, b)| arrivals(&mut network, a, b).len());
         assert_eq!(delivered, [0, 0, 1000]);
         network.send(Duration::ZERO, Address::Node(0), &Message::new("c3", "n1", &json!({})), None).unwrap();
         assert!(network.receive(LATER).is_none());
-        network.apply(Duration::ZERO, &Fault::Heal);
+        network.apply(Duration::ZERO, &NemesisOp::Heal);
         assert_eq!(arrivals(&mut network, "n0", "n1").len(), 1000);
     }
 }

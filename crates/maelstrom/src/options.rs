@@ -82,7 +82,7 @@ pub struct FaultOptions {
     pub latency_dist: LatencyDistribution,
     /// The faults to inject, separated by commas.
     #[arg(long, value_name = "FAULTS", value_delimiter = ',')]
-    pub nemesis: Vec<FaultKind>,
+    pub nemesis: Vec<NemesisKind>,
     /// The average length of a partition, pause or outage, and of the gap before the next one.
     #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = parse_seconds)]
     pub nemesis_interval: Duration,
@@ -134,9 +134,9 @@ pub enum LatencyDistribution {
     Exponential,
 }
 
-/// A kind of fault. None of them affects the links to clients and services.
+/// A kind of fault that `--nemesis` selects. None of them affects the links to clients and services.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum FaultKind {
+pub enum NemesisKind {
     /// Cut the links between groups of nodes.
     Partition,
     /// Drop messages between nodes at random.
@@ -173,7 +173,7 @@ impl Options {
 
     /// Returns the fraction of operations that must succeed. Maelstrom's `echo` requires all of them to.
     pub(crate) fn required_availability(&self) -> f64 {
-        let stops_nodes = self.faults.injects(FaultKind::Kill) || self.faults.injects(FaultKind::Pause);
+        let stops_nodes = self.faults.injects(NemesisKind::Kill) || self.faults.injects(NemesisKind::Pause);
         self.availability.unwrap_or(if self.workload.kind == Kind::Echo && !stops_nodes { 1.0 } else { 0.0 })
     }
 
@@ -194,7 +194,7 @@ impl Options {
         if self.client_count() > MAX_CLIENTS {
             return Err(Error::Options(format!("--concurrency allows at most {MAX_CLIENTS} clients")));
         }
-        if cfg!(not(unix)) && self.faults.injects(FaultKind::Pause) {
+        if cfg!(not(unix)) && self.faults.injects(NemesisKind::Pause) {
             return Err(Error::Options(
                 "`--nemesis pause` needs Unix signals. Try `--nemesis kill`".to_owned(),
             ));
@@ -204,7 +204,7 @@ impl Options {
 }
 
 impl FaultOptions {
-    pub(crate) fn injects(&self, kind: FaultKind) -> bool {
+    pub(crate) fn injects(&self, kind: NemesisKind) -> bool {
         self.nemesis.contains(&kind)
     }
 }

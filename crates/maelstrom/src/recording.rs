@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use self::excerpt::{Excerpt, Gap};
 use self::witnesses::CitedOperation;
-use crate::journal::{DropReason, Fate, Fault, Journal, MessageRecord};
+use crate::journal::{DropReason, Fate, Journal, MessageRecord, NemesisOp};
 use crate::workload::{Assessment, Verdict};
 
 /// The line pattern, and the empty line on which ShiViz expects a delimiter between executions.
@@ -157,14 +157,14 @@ fn label(kind: &str, body: &str) -> String {
     shorten(&label, MAX_LABEL_BYTES)
 }
 
-fn fault_line(at: Duration, fault: &Fault, nodes: &[String]) -> Line {
+fn fault_line(at: Duration, fault: &NemesisOp, nodes: &[String]) -> Line {
     let (host, text, name) = match *fault {
-        Fault::Partition(ref links) => return partition_line(at, links, nodes),
-        Fault::Heal => (RUNNER, "heals the partition", "heal"),
-        Fault::Kill(node) => (nodes[node].as_str(), "is killed", "kill"),
-        Fault::Restart(node) => (nodes[node].as_str(), "restarts", "restart"),
-        Fault::Pause(node) => (nodes[node].as_str(), "is paused", "pause"),
-        Fault::Resume(node) => (nodes[node].as_str(), "resumes", "resume"),
+        NemesisOp::Partition(ref links) => return partition_line(at, links, nodes),
+        NemesisOp::Heal => (RUNNER, "heals the partition", "heal"),
+        NemesisOp::Kill(node) => (nodes[node].as_str(), "is killed", "kill"),
+        NemesisOp::Restart(node) => (nodes[node].as_str(), "restarts", "restart"),
+        NemesisOp::Pause(node) => (nodes[node].as_str(), "is paused", "pause"),
+        NemesisOp::Resume(node) => (nodes[node].as_str(), "resumes", "resume"),
     };
     Line::new(at, host, text, json!({ "fault": name }))
 }

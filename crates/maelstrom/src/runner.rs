@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::clients::{Clients, Request};
 use crate::cluster::Cluster;
-use crate::journal::{DropReason, Fate, Fault};
+use crate::journal::{DropReason, Fate, NemesisOp};
 use crate::message::Message;
 use crate::nemesis::{self, Nemesis};
 use crate::network::{Address, Network, Packet};
@@ -282,7 +282,7 @@ impl<'a> Runner<'a> {
         Ok(())
     }
 
-    fn inject(&mut self, fault: &Fault) -> Result<(), Error> {
+    fn inject(&mut self, fault: &NemesisOp) -> Result<(), Error> {
         let (now, description) = (self.now(), nemesis::describe(fault, &self.cluster.names));
         self.network.apply(now, fault);
         self.clients.record_fault(now, &description);

@@ -33,7 +33,7 @@ const MAX_EVENTS: u32 = 4_000_000_000;
 /// A kind of fault that can be injected into a running system. See [`Fault`] for their meanings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "each variant is a field of `Fault`")]
-pub enum FaultKind {
+pub enum InjectionKind {
     Crash,
     Pause,
     Slow,
@@ -42,7 +42,7 @@ pub enum FaultKind {
     Flush,
 }
 
-impl FaultKind {
+impl InjectionKind {
     /// Returns its key in a system file.
     pub fn key(self) -> &'static str {
         ["crash", "pause", "slow", "fail", "isolate", "flush"][self as usize]
@@ -53,7 +53,7 @@ impl FaultKind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Injection {
     /// The kind of fault.
-    pub kind: FaultKind,
+    pub kind: InjectionKind,
     /// A component, an instance or a zone.
     pub target: String,
     /// The time at which it started.
@@ -72,7 +72,7 @@ struct State {
     schedule: Rc<Vec<(Time, Action)>>,
     applied: usize,
     /// The faults that currently affect each machine.
-    faults: Vec<Vec<FaultKind>>,
+    faults: Vec<Vec<InjectionKind>>,
     /// The last time that a fault started or ended.
     last_fault: Option<Time>,
     injections: Vec<Injection>,
@@ -151,7 +151,7 @@ impl Live {
     /// # Errors
     ///
     /// Fails if there is no such target, or the fault doesn't apply to it.
-    pub fn inject(&mut self, kind: FaultKind, target: &str, is_start: bool) -> Result<(), FileError> {
+    pub fn inject(&mut self, kind: InjectionKind, target: &str, is_start: bool) -> Result<(), FileError> {
         let actions = self.design.actions(&fault(kind, target), &|node| node)?;
         self.forget_future();
         let (now, state) = (self.now(), &mut self.state);
@@ -167,7 +167,7 @@ impl Live {
             }
         }
         if is_start {
-            let end = (kind == FaultKind::Flush).then_some(now);
+            let end = (kind == InjectionKind::Flush).then_some(now);
             state.injections.push(Injection { kind, target: target.to_owned(), start: now, end });
         }
         Ok(())
@@ -260,24 +260,27 @@ impl State {
         self.last_fault = Some(self.world.now());
         let everyone = || (0..self.faults.len()).collect();
         let (nodes, kind, is_start): (Vec<usize>, _, _) = match action {
-            Action::Crash(node) => (vec![node.index()], FaultKind::Crash, true),
+            Action::Crash(node) => (vec![node.index()], InjectionKind::Crash, true),
             Action::Restart(node, _) => {
-                self.faults[node.index()].retain(|kind| !matches!(kind, FaultKind::Pause | FaultKind::Fail));
-                (vec![node.index()], FaultKind::Crash, false)
+                self.faults[node.index()]
+                    .retain(|kind| !matches!(kind, InjectionKind::Pause | InjectionKind::Fail));
+                (vec![node.index()], InjectionKind::Crash, false)
             }
-            Action::Pause(node) => (vec![node.index()], FaultKind::Pause, true),
-            Action::Resume(node) => (vec![node.index()], FaultKind::Pause, false),
-            Action::Slow(node, percent) => (vec![node.index()], FaultKind::Slow, *percent > 100),
+            Action::Pause(node) => (vec![node.index()], InjectionKind::Pause, true),
+            Action::Resume(node) => (vec![node.index()], InjectionKind::Pause, false),
+            Action::Slow(node, percent) => (vec![node.index()], InjectionKind::Slow, *percent > 100),
             Action::Invoke(node, operation) if operation != "flush" => {
-                (vec![node.index()], FaultKind::Fail, operation == "fail")
+                (vec![node.index()], InjectionKind::Fail, operation == "fail")
             }
             Action::Partition(groups) => {
                 // A partition replaces the one before it.
-                self.faults.iter_mut().for_each(|faults| faults.retain(|&kind| kind != FaultKind::Isolate));
+                self.faults
+                    .iter_mut()
+                    .for_each(|faults| faults.retain(|&kind| kind != InjectionKind::Isolate));
                 let isolated = groups[..groups.len() - 1].iter().flatten();
-                (isolated.map(|node| node.index()).collect(), FaultKind::Isolate, true)
+                (isolated.map(|node| node.index()).collect(), InjectionKind::Isolate, true)
             }
-            Action::HealAll => (everyone(), FaultKind::Isolate, false),
+            Action::HealAll => (everyone(), InjectionKind::Isolate, false),
             _ => return,
         };
         for node in nodes {
@@ -324,7 +327,7 @@ fn schedule(system: &System) -> Rc<Vec<(Time, Action)>> {
     Rc::new(system.schedule(&|node| node).expect("the schedule was checked"))
 }
 
-fn fault(kind: FaultKind, target: &str) -> Fault {
+fn fault(kind: InjectionKind, target: &str) -> Fault {
     serde_json::from_value(serde_json::json!({ kind.key(): target })).expect("every kind is a key of a fault")
 }
 

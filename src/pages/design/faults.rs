@@ -4,7 +4,7 @@ use faultline_design::document::{self, APPEND, scalar};
 use faultline_design::edit::{self, TARGET_KEYS};
 use faultline_design::remote::Command;
 use faultline_design::{Component, Kind, condition, is_zone_down};
-use faultline_system::live::{ComponentState, FaultKind, MachineState};
+use faultline_system::live::{ComponentState, InjectionKind, MachineState};
 use serde_json::Value;
 
 use super::form;
@@ -21,19 +21,19 @@ pub fn zone_hue(zone: Option<u16>) -> &'static str {
 }
 
 /// Returns the verb that starts a fault, or that ends it if it's in effect.
-fn verb(fault: FaultKind, is_active: bool) -> &'static str {
+fn verb(fault: InjectionKind, is_active: bool) -> &'static str {
     match (fault, is_active) {
-        (FaultKind::Crash, false) => tr!("Crash"),
-        (FaultKind::Crash, true) => tr!("Restart"),
-        (FaultKind::Pause, false) => tr!("Pause"),
-        (FaultKind::Pause, true) => tr!("Resume"),
-        (FaultKind::Slow, false) => tr!("Slow 10×"),
-        (FaultKind::Slow, true) => tr!("Restore"),
-        (FaultKind::Fail, false) => tr!("Return errors"),
-        (FaultKind::Fail, true) => tr!("Recover"),
-        (FaultKind::Isolate, false) => tr!("Cut off"),
-        (FaultKind::Isolate, true) => tr!("Heal"),
-        (FaultKind::Flush, _) => tr!("Flush"),
+        (InjectionKind::Crash, false) => tr!("Crash"),
+        (InjectionKind::Crash, true) => tr!("Restart"),
+        (InjectionKind::Pause, false) => tr!("Pause"),
+        (InjectionKind::Pause, true) => tr!("Resume"),
+        (InjectionKind::Slow, false) => tr!("Slow 10×"),
+        (InjectionKind::Slow, true) => tr!("Restore"),
+        (InjectionKind::Fail, false) => tr!("Return errors"),
+        (InjectionKind::Fail, true) => tr!("Recover"),
+        (InjectionKind::Isolate, false) => tr!("Cut off"),
+        (InjectionKind::Isolate, true) => tr!("Heal"),
+        (InjectionKind::Flush, _) => tr!("Flush"),
     }
 }
 
@@ -41,13 +41,13 @@ fn verb(fault: FaultKind, is_active: bool) -> &'static str {
 #[derive(Clone, Copy)]
 struct Switch {
     page: Page,
-    fault: FaultKind,
+    fault: InjectionKind,
     target: StoredValue<String>,
     is_active: Memo<bool>,
 }
 
 impl Switch {
-    fn new(page: Page, fault: FaultKind, target: &str, is_active: impl Fn() -> bool + 'static) -> Switch {
+    fn new(page: Page, fault: InjectionKind, target: &str, is_active: impl Fn() -> bool + 'static) -> Switch {
         Switch {
             page,
             fault,
@@ -57,7 +57,7 @@ impl Switch {
     }
 
     /// Creates one for a whole component. It ends the fault if any of the machines has it.
-    fn for_component(page: Page, fault: FaultKind, name: &str, state: Memo<ComponentState>) -> Switch {
+    fn for_component(page: Page, fault: InjectionKind, name: &str, state: Memo<ComponentState>) -> Switch {
         Switch::new(page, fault, name, move || {
             state.read().machines.iter().any(|it| it.faults.contains(&fault))
         })
@@ -82,10 +82,10 @@ impl Switch {
     /// Renders it as the stage's round handle, which is red if it causes a fault.
     fn handle(self) -> View {
         let glyph = move || match (self.fault, self.is_active.get()) {
-            (FaultKind::Pause, false) => "M-3.2-5.5v11M3.2-5.5v11",
-            (FaultKind::Pause, true) => "M-3.2-5.5L6.4 0-3.2 5.5z",
-            (FaultKind::Slow, false) => "M-7.5 5a8.2 8.2 0 1 1 15 0M0 2.5-4.5-.5",
-            (FaultKind::Slow, true) => "M-7.5 5a8.2 8.2 0 1 1 15 0M0 2.5 4-2.5",
+            (InjectionKind::Pause, false) => "M-3.2-5.5v11M3.2-5.5v11",
+            (InjectionKind::Pause, true) => "M-3.2-5.5L6.4 0-3.2 5.5z",
+            (InjectionKind::Slow, false) => "M-7.5 5a8.2 8.2 0 1 1 15 0M0 2.5-4.5-.5",
+            (InjectionKind::Slow, true) => "M-7.5 5a8.2 8.2 0 1 1 15 0M0 2.5 4-2.5",
             _ => "M4.7-4.4a6.9 6.9 0 1 1-9.4 0M0-7.7v7.4",
         };
         let is_fault = move || !self.is_active.get();
@@ -110,8 +110,8 @@ impl Switch {
 
 /// Renders the handles that a component reveals, and one on its corner that ends its fault.
 pub fn handles(page: Page, name: String, kind: Kind, state: Memo<ComponentState>) -> View {
-    let faults =
-        applicable(kind).filter(|it| matches!(it, FaultKind::Crash | FaultKind::Pause | FaultKind::Slow));
+    let faults = applicable(kind)
+        .filter(|it| matches!(it, InjectionKind::Crash | InjectionKind::Pause | InjectionKind::Slow));
     let handles =
         faults.map(|fault| Switch::for_component(page, fault, &name, state).handle()).collect_view();
     let active = Memo::new(move |_| state.read().machines.iter().find_map(|it| it.faults.first().copied()));
@@ -121,8 +121,8 @@ pub fn handles(page: Page, name: String, kind: Kind, state: Memo<ComponentState>
     view! { <div class="design-handles">{handles}</div><div class="design-remedy">{cure}</div> }
 }
 
-fn applicable(kind: Kind) -> impl Iterator<Item = FaultKind> {
-    use FaultKind::*;
+fn applicable(kind: Kind) -> impl Iterator<Item = InjectionKind> {
+    use InjectionKind::*;
     [Crash, Pause, Slow, Fail, Isolate, Flush].into_iter().filter(move |fault| match fault {
         Slow => matches!(kind, Kind::Service | Kind::Cache | Kind::Database),
         Flush => kind == Kind::Cache,
@@ -135,7 +135,7 @@ pub fn zones(page: Page) -> View {
     let names = Memo::new(move |_| page.graph.read().zones.clone());
     let zone = move |(name, index): (&String, u16)| {
         let is_down = move || is_zone_down(&page.run.snapshot.read(), &page.graph.read(), index);
-        let handle = Switch::new(page, FaultKind::Crash, name, is_down).handle();
+        let handle = Switch::new(page, InjectionKind::Crash, name, is_down).handle();
         view! { <span data-hue=zone_hue(Some(index))>{name.clone()}{handle}</span> }
     };
     let list = move || {
@@ -180,7 +180,7 @@ fn machine(page: Page, name: String, component: Memo<ComponentState>) -> View {
         let status = state.faults.first().map(|&fault| condition(fault).to_owned()).or(load);
         [role, zone, status].into_iter().flatten().collect::<Vec<_>>().join(" · ")
     };
-    view! { <li><b>{name.clone()}</b><span>{facts}</span>{[FaultKind::Crash, FaultKind::Pause].map(handle)}</li> }
+    view! { <li><b>{name.clone()}</b><span>{facts}</span>{[InjectionKind::Crash, InjectionKind::Pause].map(handle)}</li> }
 }
 
 /// Renders the offer to copy the faults that were injected by hand into the file.
@@ -223,7 +223,7 @@ pub fn schedule(page: Page) -> View {
     let add = move |_| {
         page.edit(|text, graph| {
             let has_service_time =
-                |it: &&Component| applicable(it.kind).any(|fault| fault == FaultKind::Slow);
+                |it: &&Component| applicable(it.kind).any(|fault| fault == InjectionKind::Slow);
             let target = graph.components.iter().rfind(has_service_time).map_or("", |it| &it.name);
             let fault = format!("{{ at: 10s, slow: {target}, for: 5s }}");
             Ok((document::set(text, &["faults", APPEND], Some(&fault))?, ()))

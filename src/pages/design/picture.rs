@@ -8,7 +8,7 @@ use faultline_design::traffic::{Dot, Traffic};
 use faultline_design::{Component, Graph, Kind, MIN_BACKLOG, Part, amplification, condition, document, rate};
 use faultline_model::{Hue, Tone, format};
 use faultline_scene::{Face, Point, Px, art};
-use faultline_system::live::{CallRates, ComponentState, FaultKind, MachineState};
+use faultline_system::live::{CallRates, ComponentState, InjectionKind, MachineState};
 use faultline_system::report::percent;
 use leptos::html::Div;
 
@@ -127,10 +127,10 @@ fn face(kind: Kind, state: &ComponentState, tone: Tone) -> Face {
         |fault| !state.machines.is_empty() && state.machines.iter().all(|it| it.faults.contains(&fault));
     let is_failing = state.calls.iter().any(|&call| is_failing(call));
     match load(state).unwrap_or_default() {
-        _ if all(FaultKind::Crash) => Face::Crashed,
-        _ if all(FaultKind::Pause) => Face::Paused,
+        _ if all(InjectionKind::Crash) => Face::Crashed,
+        _ if all(InjectionKind::Pause) => Face::Paused,
         0.95.. => Face::Overloaded,
-        _ if is_failing || all(FaultKind::Fail) || kind == Kind::Clients && tone == Tone::Bad => {
+        _ if is_failing || all(InjectionKind::Fail) || kind == Kind::Clients && tone == Tone::Bad => {
             Face::Worried
         }
         0.75.. => Face::Busy,

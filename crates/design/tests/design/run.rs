@@ -1,7 +1,7 @@
 use faultline_design::remote::{Command, Host, Reply, Request};
 use faultline_design::{FailureMark, Verdict, describe_call, document, edit, explain_failure};
 use faultline_model::{Duration, Time, Tone};
-use faultline_system::live::FaultKind;
+use faultline_system::live::InjectionKind;
 use faultline_system::simulate;
 
 use crate::{graph, parse};
@@ -36,7 +36,7 @@ impl Run {
     }
 }
 
-fn inject(kind: FaultKind, target: &str, is_start: bool) -> Command {
+fn inject(kind: InjectionKind, target: &str, is_start: bool) -> Command {
     Command::Inject(kind, target.to_owned(), is_start)
 }
 
@@ -44,8 +44,8 @@ fn inject(kind: FaultKind, target: &str, is_start: bool) -> Command {
 fn retries_keep_an_outage_alive_and_a_budget_ends_it_without_a_restart() {
     let mut run = Run::new(SHOP);
     assert_eq!(run.verdict(None, 4).tone, Tone::Good);
-    run.after(inject(FaultKind::Slow, "db", true), 1);
-    let melted = run.verdict(inject(FaultKind::Slow, "db", false), 6);
+    run.after(inject(InjectionKind::Slow, "db", true), 1);
+    let melted = run.verdict(inject(InjectionKind::Slow, "db", false), 6);
     assert_eq!(melted.headline, "The last fault ended 6 s ago, but retries are keeping the outage alive");
     assert_eq!(
         melted.reason.replace(char::is_numeric, "#"),
@@ -79,12 +79,12 @@ fn retries_keep_an_outage_alive_and_a_budget_ends_it_without_a_restart() {
 
 #[test]
 fn retries_are_blamed_only_if_the_bottleneck_could_keep_up_without_them() {
-    let verdict = Run::new(SHOP).verdict(inject(FaultKind::Slow, "db", true), 5);
+    let verdict = Run::new(SHOP).verdict(inject(InjectionKind::Slow, "db", true), 5);
     assert_eq!(verdict.headline, "100% of requests fail");
     assert!(verdict.reason.contains("so web retries them") && verdict.reason.ends_with("/s."), "{verdict:?}");
     let mut run = Run::new(SHOP);
-    run.after(inject(FaultKind::Slow, "db", true), 1);
-    assert!(run.verdict(inject(FaultKind::Slow, "db", false), 4).headline.starts_with("Retry storm: "));
+    run.after(inject(InjectionKind::Slow, "db", true), 1);
+    assert!(run.verdict(inject(InjectionKind::Slow, "db", false), 4).headline.starts_with("Retry storm: "));
 }
 
 #[test]
@@ -97,21 +97,21 @@ fn a_failed_request_is_shown_where_it_failed_and_holds_still() {
         mark.trace.clone()
     };
     assert_eq!(step(None, 2, 1.0, false), None);
-    let first = step(Some(inject(FaultKind::Fail, "db", true)), 4, 1.0, false);
+    let first = step(Some(inject(InjectionKind::Fail, "db", true)), 4, 1.0, false);
     assert_eq!(first.as_ref().unwrap().failure.as_deref(), Some("db returned an error"));
     assert_eq!(step(None, 6, 10.0, false), first, "that was 0.6 s on the screen");
     assert_eq!(step(None, 4, 1.0, true), first, "the pointer is on it");
     let second = step(None, 1, 1.0, false);
     assert!(second.as_ref().unwrap().start_ms > 13_000.0);
     assert_eq!(step(Some(Command::Rewind(Time(6_000_000))), 0, 1.0, true), first);
-    assert_eq!(step(Some(inject(FaultKind::Fail, "db", false)), 5, 1.0, false), None);
+    assert_eq!(step(Some(inject(InjectionKind::Fail, "db", false)), 5, 1.0, false), None);
 }
 
 #[test]
 fn rewinding_is_exact_and_bounded_and_keeps_the_latest_settings() {
     let mut run = Run::new(&SHOP.replace("rate: 100", "rate: 10"));
     let early = run.after(None, 60).snapshot;
-    let late = run.after(inject(FaultKind::Crash, "web-1", true), 10).snapshot;
+    let late = run.after(inject(InjectionKind::Crash, "web-1", true), 10).snapshot;
     assert_eq!((late.window.0, late.history.len()), (Time(41_000_000), 60));
     assert_eq!(run.after(Command::Rewind(early.now), 0).snapshot.components, early.components);
     assert_eq!(run.after(Command::Rewind(late.now), 0).snapshot, late);
@@ -132,28 +132,29 @@ fn settings_that_depend_on_each_other_change_together() {
 fn a_crash_is_explained_by_its_failures_or_by_the_requests_that_wait() {
     // The clients give up first, so all that they see is that `web` is late.
     let mut run = Run::new(&SHOP.replace("timeout: 1s", "timeout: 100ms"));
-    let verdict = run.verdict(inject(FaultKind::Crash, "db", true), 4);
+    let verdict = run.verdict(inject(InjectionKind::Crash, "db", true), 4);
     assert!(verdict.reason.starts_with("db is down, and "), "{verdict:?}");
     let snapshot = run.after(None, 0).snapshot;
     let failure = snapshot.components["db"].failure.as_ref().unwrap();
     assert_eq!(failure.failure.as_deref(), Some("web didn't reply in time"));
     assert_eq!(explain_failure(failure, &snapshot).unwrap(), "db didn't reply in time, because it’s down");
-    run.after(inject(FaultKind::Crash, "db", false), 1);
+    run.after(inject(InjectionKind::Crash, "db", false), 1);
     // A later crash says nothing about that request.
     let failure =
-        explain_failure(failure, &run.after(inject(FaultKind::Crash, "db", true), 1).snapshot).unwrap();
+        explain_failure(failure, &run.after(inject(InjectionKind::Crash, "db", true), 1).snapshot).unwrap();
     assert!(failure.starts_with("db didn't reply in time, and hasn’t worked on it"), "{failure}");
-    let verdict = Run::new(&format!("zones: [a, b]\n{SHOP}")).verdict(inject(FaultKind::Crash, "a", true), 3);
+    let verdict =
+        Run::new(&format!("zones: [a, b]\n{SHOP}")).verdict(inject(InjectionKind::Crash, "a", true), 3);
     assert!(verdict.reason.starts_with("Zone a is down."), "{verdict:?}");
     let mut run = Run::new(&SHOP.replace("databases:", "databases:\n  spare: {}"));
     assert_eq!(run.verdict(None, 1).reason, "Nothing calls spare.");
     let mut run = Run::new(&SHOP.replace("time: 6ms", "time: 6ms, errors: 100%"));
     let expected = "Most failures are because db returned an error. Calls to db fail, so web retries them";
     assert!(run.verdict(None, 2).reason.starts_with(expected));
-    assert!(run.after(inject(FaultKind::Crash, "nobody", true), 0).error.is_some());
+    assert!(run.after(inject(InjectionKind::Crash, "nobody", true), 0).error.is_some());
 
     let mut run = Run::new(&SHOP.replace(", timeout: 1s", ""));
-    let verdict = run.verdict(inject(FaultKind::Crash, "web-1", true), 4);
+    let verdict = run.verdict(inject(InjectionKind::Crash, "web-1", true), 4);
     assert!(
         verdict.headline.starts_with("Requests are piling up") && verdict.reason.contains("timeout"),
         "{verdict:?}"

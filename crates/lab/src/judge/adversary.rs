@@ -15,7 +15,7 @@ use faultline_sim::{Action, Disk};
 pub(super) use self::round::{Observer, Phase, Round, Tactic, drills};
 use super::execution::{Execution, Message, MessageKey, Move, is_last_request_refused};
 use super::plan::Plan;
-use crate::exercise::{Fault, MessageAction, RequestTemplate};
+use crate::exercise::{FailureMode, MessageAction, RequestTemplate};
 
 /// The number of messages in flight at which held links are released, so that retries don't pile up.
 const MAX_BACKLOG: usize = 80;
@@ -26,11 +26,11 @@ const MAX_TIME: Time = Time(Duration::secs(300).0);
 pub(super) fn attack(execution: &mut Execution, plan: &Plan, rng: Rng) {
     let mut dice = Dice(rng);
     let stage = &plan.stage;
-    let mut faults: Vec<Fault> = stage.faults.iter().copied().filter(|_| dice.chance(70)).collect();
+    let mut faults: Vec<FailureMode> = stage.faults.iter().copied().filter(|_| dice.chance(70)).collect();
     if faults.is_empty() {
         faults.extend(dice.pick(&stage.faults));
     }
-    let uses_rounds = stage.allows(Fault::Reorder) && plan.nodes.len() > 1 && dice.chance(50);
+    let uses_rounds = stage.allows(FailureMode::Reorder) && plan.nodes.len() > 1 && dice.chance(50);
     let requests_left = if plan.templates.is_empty() { 0 } else { stage.requests };
     let mut adversary = Adversary {
         faults,
@@ -67,7 +67,7 @@ pub(super) struct Adversary<'a> {
     plan: &'a Plan,
     dice: &'a mut Dice,
     /// The subset of the stage's faults that this run uses.
-    faults: Vec<Fault>,
+    faults: Vec<FailureMode>,
     requests_left: u32,
     turns_left: u32,
     max_events: usize,
@@ -100,10 +100,10 @@ impl<'a> Adversary<'a> {
 
     /// Injects a run's final faults: it may lose everything in flight, and may crash a node that then stays down.
     pub fn strike_last(&mut self) {
-        if self.faults.contains(&Fault::Drop) && self.dice.chance(70) {
+        if self.faults.contains(&FailureMode::Drop) && self.dice.chance(70) {
             self.drop_all();
         }
-        if self.faults.contains(&Fault::Crash) && self.dice.chance(50) {
+        if self.faults.contains(&FailureMode::Crash) && self.dice.chance(50) {
             let target = self.dice.pick(&self.plan.targets);
             self.execution.apply_all(target.map(Action::Crash));
         }
@@ -130,7 +130,8 @@ impl<'a> Adversary<'a> {
         let fault_rate = self.dice.one_of([3, 10, 25]);
         let repair_rate = self.dice.one_of([2, 10, 30]);
         let ambush_rate = self.dice.one_of([0, 20, 50]);
-        let disorder = if self.faults.contains(&Fault::Reorder) { self.dice.one_of([0, 20, 95]) } else { 0 };
+        let disorder =
+            if self.faults.contains(&FailureMode::Reorder) { self.dice.one_of([0, 20, 95]) } else { 0 };
         self.request();
         while self.take_turn() {
             let exposed = self.execution.last_speaker.take().or(self.execution.last_writer.take());
@@ -164,7 +165,7 @@ impl<'a> Adversary<'a> {
 
     /// Delivers a random message, or sometimes fires a random timer. Returns `false` if there's none.
     fn jump_the_queue(&mut self) -> bool {
-        if self.faults.contains(&Fault::EarlyTimers) && self.dice.chance(15) {
+        if self.faults.contains(&FailureMode::EarlyTimers) && self.dice.chance(15) {
             return self.fire_timer();
         }
         let moving = self.messages(|message| !self.is_held(message));
@@ -184,34 +185,34 @@ impl<'a> Adversary<'a> {
             key.from != key.to && victim.is_none_or(|victim| key.from == victim)
         });
         match fault {
-            Fault::Reorder => {
+            FailureMode::Reorder => {
                 let is_one_link = self.dice.chance(60);
                 let peers = self.plan.nodes.iter().filter(|peer| **peer != node);
                 let links: Vec<_> = peers.map(|peer| (node, *peer)).collect();
                 self.held.extend(if is_one_link { Vec::from_iter(self.dice.pick(&links)) } else { links });
             }
-            Fault::Drop if self.dice.chance(30) => {
+            FailureMode::Drop if self.dice.chance(30) => {
                 exposed.into_iter().for_each(|key| self.act_on(MessageAction::Drop, key));
             }
-            Fault::Drop | Fault::Duplicate => {
+            FailureMode::Drop | FailureMode::Duplicate => {
                 let action =
-                    if fault == Fault::Drop { MessageAction::Drop } else { MessageAction::Duplicate };
+                    if fault == FailureMode::Drop { MessageAction::Drop } else { MessageAction::Duplicate };
                 self.dice.pick(&exposed).into_iter().for_each(|key| self.act_on(action, key));
             }
-            Fault::Partition => {
+            FailureMode::Partition => {
                 let (minority, majority) =
                     self.plan.nodes.iter().partition(|other| **other == node || self.dice.chance(20));
                 self.execution.apply_all([Action::Partition(vec![minority, majority])]);
             }
-            Fault::Crash => {
+            FailureMode::Crash => {
                 let restart = target.filter(|_| self.dice.chance(50)).map(restart);
                 self.execution.apply_all(target.map(Action::Crash).into_iter().chain(restart));
             }
-            Fault::Pause => self.execution.apply_all(target.map(Action::Pause)),
-            Fault::EarlyTimers => {
+            FailureMode::Pause => self.execution.apply_all(target.map(Action::Pause)),
+            FailureMode::EarlyTimers => {
                 self.fire_timer();
             }
-            Fault::ClockJumps => {
+            FailureMode::ClockJumps => {
                 let micros = 1_000 * i64::from(self.dice.one_of([1, 5, 20, 300, 5_000]));
                 let micros = if self.dice.chance(50) { micros } else { -micros };
                 self.execution.apply_all([Action::JumpClock(node, micros)]);
@@ -290,7 +291,7 @@ impl<'a> Adversary<'a> {
     /// Fires a random timer. Returns `false` if there's none.
     fn fire_timer(&mut self) -> bool {
         let Some(timer) = self.dice.pick(&self.execution.timers) else { return false };
-        let early = self.plan.stage.allows(Fault::EarlyTimers);
+        let early = self.plan.stage.allows(FailureMode::EarlyTimers);
         self.execution.make(&Move::Fire { timer: self.execution.timer_key(&timer), early });
         true
     }

@@ -5,7 +5,8 @@ use faultline_model::{Duration, NodeId};
 use faultline_sim::{Scenario, Setup};
 
 use crate::exercise::{
-    Exercise, ExerciseError, Fault, Instruction, RequestTemplate, Roster, SearchBounds, Stage, compile_script,
+    Exercise, ExerciseError, FailureMode, Instruction, RequestTemplate, Roster, SearchBounds, Stage,
+    compile_script,
 };
 use crate::{Config, Node, workload, workloads};
 
@@ -68,7 +69,7 @@ fn check_stage(exercise: &Exercise, stage: &Stage) -> Result<(), String> {
     check_range("`nodes`", stage.nodes.unwrap_or(1).into(), 1, Config::MAX_NODES as u64)?;
     check_range("`runs`", stage.runs.into(), 0, 100_000)?;
     check_range("`explore`", stage.explore.into(), 0, 5_000_000)?;
-    if stage.explore > 0 && !stage.allows(Fault::Reorder) {
+    if stage.explore > 0 && !stage.allows(FailureMode::Reorder) {
         return Err("`explore` needs the fault `reorder`".to_owned());
     }
     check_range("`requests`", stage.requests.into(), 0, 200)?;
@@ -146,7 +147,7 @@ fn compile_search(
         drops: search.drops,
         duplicates: search.duplicates,
         restarts: search.restarts,
-        clocks: !stage.allows(Fault::EarlyTimers),
+        clocks: !stage.allows(FailureMode::EarlyTimers),
         depth: search.depth,
         states: search.states,
         ..Bounds::default()

@@ -8,7 +8,7 @@ use faultline_sim::Action;
 use super::execution::{Execution, Move, Violation};
 use super::plan::Plan;
 use super::settle::settle;
-use crate::exercise::{Fault, MessageAction};
+use crate::exercise::{FailureMode, MessageAction};
 use crate::properties::NOT_STUCK;
 
 /// The number of events after which shrinking stops, even if more could be removed.
@@ -106,7 +106,7 @@ impl Shrinker {
     fn start_next_pass(&mut self, length: usize, plan: &Plan) {
         self.position = length;
         self.pass = match self.pass {
-            Pass::Prune if plan.stage.allows(Fault::EarlyTimers) => Pass::Hasten,
+            Pass::Prune if plan.stage.allows(FailureMode::EarlyTimers) => Pass::Hasten,
             Pass::Prune | Pass::Hasten => Pass::Remove(length.div_ceil(2).max(1)),
             Pass::Remove(1) if self.fruitless_passes >= 2 => Pass::Relax,
             Pass::Remove(1) => {

@@ -109,8 +109,13 @@ fn a_stale_read_matches_the_fixture() {
     run.send(216, "n0", "n2", &replicate(2), Fate::Dropped(ms(217), DropReason::NodeDown));
     run.operation(220, 1, "read", 1);
     run.send(300, "n0", "n1", &replicate(2), Fate::InFlight);
-    let faults = [Fault::Pause(1), Fault::Resume(1), Fault::Partition(vec![(0, 1), (1, 2)]), Fault::Kill(2)];
-    let faults = faults.into_iter().chain([Fault::Restart(2), Fault::Heal]);
+    let faults = [
+        NemesisOp::Pause(1),
+        NemesisOp::Resume(1),
+        NemesisOp::Partition(vec![(0, 1), (1, 2)]),
+        NemesisOp::Kill(2),
+    ];
+    let faults = faults.into_iter().chain([NemesisOp::Restart(2), NemesisOp::Heal]);
     run.journal.faults = [140, 160, 200, 205, 230, 240].map(ms).into_iter().zip(faults).collect();
 
     let text = run.write(3, Verdict::Invalid, &[12, 13]);

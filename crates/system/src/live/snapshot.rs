@@ -6,7 +6,7 @@ use faultline_model::{Duration, GlobalState, NodeId, SortedMap, Time};
 use faultline_sim::AnyWorld;
 use serde::{Deserialize, Serialize};
 
-use super::{FaultKind, Injection, Live, State};
+use super::{Injection, InjectionKind, Live, State};
 use crate::Node;
 use crate::ghost::{Counter, Histogram, Tally, Usage};
 use crate::message::Failure;
@@ -116,7 +116,7 @@ pub struct MachineState {
     /// The index of its zone.
     pub zone: Option<u16>,
     /// The faults that affect it.
-    pub faults: Vec<FaultKind>,
+    pub faults: Vec<InjectionKind>,
     /// Whether it's the primary of a database shard.
     pub is_primary: bool,
     /// Whether it's an instance that autoscaling hasn't put in service.

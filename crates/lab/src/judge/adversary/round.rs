@@ -16,7 +16,7 @@ use faultline_sim::Action;
 pub(in crate::judge) use self::drill::{Phase, drills};
 pub(in crate::judge) use self::tactic::Tactic;
 use super::{Adversary, restart};
-use crate::exercise::{Fault, MessageAction, RequestTemplate};
+use crate::exercise::{FailureMode, MessageAction, RequestTemplate};
 use crate::judge::execution::{Execution, MessageKey, Move};
 
 /// Enough hops for a few phases, or for a leader to find where a follower's log ends.
@@ -91,7 +91,7 @@ impl<'a, 'b> Round<'a, 'b> {
     /// Plays the round with random faults. If `leaves_copies`, messages that arrive may also arrive again late.
     pub fn play(mut self, leaves_copies: bool) {
         let Adversary { dice, faults, .. } = &mut *self.adversary;
-        let duplicates = faults.contains(&Fault::Duplicate);
+        let duplicates = faults.contains(&FailureMode::Duplicate);
         self.style = Style {
             late_rate: dice.one_of([0, 0, 0, 15, 40]),
             disorder_rate: dice.one_of([0, 0, 30]),
@@ -274,7 +274,7 @@ impl<'a, 'b> Round<'a, 'b> {
     /// Fires the leader's timers until it sends something. Returns `false` if it doesn't.
     fn time_out(&mut self) -> bool {
         let leader = self.leader;
-        let mut early = self.adversary.faults.contains(&Fault::EarlyTimers);
+        let mut early = self.adversary.faults.contains(&FailureMode::EarlyTimers);
         for _ in 0..MAX_TICKS {
             let Adversary { execution, dice, .. } = &mut *self.adversary;
             let timers = Vec::from_iter(execution.timers.iter().filter(|timer| timer.node == leader));
@@ -349,7 +349,8 @@ impl<'a, 'b> Round<'a, 'b> {
     }
 
     fn restart(&mut self, node: NodeId) {
-        if self.adversary.faults.contains(&Fault::Crash) && self.adversary.plan.targets.contains(&node) {
+        if self.adversary.faults.contains(&FailureMode::Crash) && self.adversary.plan.targets.contains(&node)
+        {
             self.adversary.execution.apply_all([Action::Crash(node), restart(node)]);
         }
     }

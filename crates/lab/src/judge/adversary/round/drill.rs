@@ -7,7 +7,7 @@ use faultline_model::NodeId;
 use faultline_sim::Action;
 
 use super::{ALL_HOPS, Round, Tactic};
-use crate::exercise::Fault;
+use crate::exercise::FailureMode;
 use crate::judge::coverage::values_in;
 use crate::judge::execution::{Execution, Move};
 use crate::judge::plan::Plan;
@@ -270,17 +270,17 @@ impl Round<'_, '_> {
         let (leader, execution) = (self.leader, &self.adversary.execution);
         let timers = execution.timers.iter().filter(|timer| timer.node == leader);
         for timer in Vec::from_iter(timers.map(|timer| execution.timer_key(timer))) {
-            let fire = Move::Fire { timer, early: self.adversary.faults.contains(&Fault::EarlyTimers) };
+            let fire = Move::Fire { timer, early: self.adversary.faults.contains(&FailureMode::EarlyTimers) };
             self.step(leader, false, |adversary| adversary.execution.make(&fire));
             self.exchange(ALL_HOPS);
         }
     }
 
     fn crash(&mut self) {
-        if self.adversary.faults.contains(&Fault::Drop) {
+        if self.adversary.faults.contains(&FailureMode::Drop) {
             self.adversary.drop_all();
         }
-        if self.adversary.faults.contains(&Fault::Crash) {
+        if self.adversary.faults.contains(&FailureMode::Crash) {
             let targets = self.group.iter().filter(|node| self.adversary.plan.targets.contains(node));
             self.adversary.execution.apply_all(targets.map(|node| Action::Crash(*node)));
         }

@@ -3,7 +3,7 @@
 use faultline_model::NodeId;
 
 use super::{ALL_HOPS, BURST, Round};
-use crate::exercise::Fault;
+use crate::exercise::FailureMode;
 use crate::judge::execution::Message;
 
 /// A way to play a round.
@@ -36,7 +36,7 @@ impl Round<'_, '_> {
     /// Plays a tactic, leaving copies of all messages if the stage has duplicates. Returns `false` if it doesn't
     /// apply, as when the leader isn't elected.
     pub fn play_tactic(&mut self, tactic: Tactic) -> bool {
-        self.style.leaves_copies = self.adversary.faults.contains(&Fault::Duplicate);
+        self.style.leaves_copies = self.adversary.faults.contains(&FailureMode::Duplicate);
         if !self.open(tactic) {
             return false;
         }
