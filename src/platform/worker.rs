@@ -31,4 +31,4 @@ pub use message::{
     SearchProgress, SearchReport, SearchRequest, SearchStats,
 };
 pub use server::{is_worker, serve};
-pub use simulate::{Judgment, SimulateRequest, SimulateResponse, start_simulation};
+pub use simulate::{JudgmentSummary, SimulateRequest, SimulateResponse, start_simulation};

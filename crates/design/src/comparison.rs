@@ -9,7 +9,7 @@ const NOISE: f64 = 0.05;
 /// The difference in a number of requests that could be chance.
 const FEW: f64 = 10.0;
 /// The share of the traffic by which success rates or goodputs can differ and still count as the same.
-const ALIKE: f64 = 0.01;
+const TOLERANCE: f64 = 0.01;
 
 /// A figure by which designs are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,11 +37,13 @@ impl Figure {
         };
         match self {
             Figure::SuccessRate => is_lower(|it| 1.0 - it.success_rate, FEW / requests),
-            Figure::Goodput => is_lower(|it| -it.goodput, ALIKE * requests / seconds),
+            Figure::Goodput => is_lower(|it| -it.goodput, TOLERANCE * requests / seconds),
             // It's easy to be fast, cheap or consistent by serving next to nothing.
             _ if is_failing(side) => false,
             // A design that fails more requests can look faster by failing the slow ones.
-            Figure::Median | Figure::P99 if (side.success_rate - other.success_rate).abs() >= ALIKE => false,
+            Figure::Median | Figure::P99 if (side.success_rate - other.success_rate).abs() >= TOLERANCE => {
+                false
+            }
             Figure::Median => is_lower(|it| it.latency_ms.map_or(0.0, |it| it.p50), 0.0),
             Figure::P99 => is_lower(|it| it.latency_ms.map_or(0.0, |it| it.p99), 0.0),
             Figure::Retries => is_lower(|it| it.retries as f64, FEW),

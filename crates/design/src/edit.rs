@@ -279,7 +279,7 @@ fn fault_references(
 /// See [`document::set`].
 pub fn schedule(text: &str, file: &SystemFile, injections: &[Injection]) -> Result<String, String> {
     const LEAD: Duration = Duration::secs(10);
-    const AFTERMATH: Duration = Duration::secs(20);
+    const RECOVERY_TIME: Duration = Duration::secs(20);
     let round = |length: Duration| Duration(length.0.div_ceil(100_000) * 100_000);
     let (mut text, mut end) = (text.to_owned(), file.duration.0);
     for injection in injections {
@@ -292,7 +292,7 @@ pub fn schedule(text: &str, file: &SystemFile, injections: &[Injection]) -> Resu
         let fault =
             format!("{{ at: {}, {}: {}{suffix} }}", at.format(), injection.kind.key(), injection.target);
         text = set(&text, &["faults", APPEND], Some(&fault))?;
-        end = end.max(at + length.unwrap_or_default() + AFTERMATH);
+        end = end.max(at + length.unwrap_or_default() + RECOVERY_TIME);
     }
     if end > file.duration.0 { set(&text, &["duration"], Some(&end.format())) } else { Ok(text) }
 }

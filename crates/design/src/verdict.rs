@@ -20,7 +20,7 @@ pub const MIN_BACKLOG: u32 = 10;
 /// The number of pending requests that could be chance.
 const MIN_PILE: u32 = 20;
 /// The microseconds after a fault from which the figures no longer cover it.
-const AFTERMATH: u64 = 5_000_000;
+const RECOVERY_TIME: u64 = 5_000_000;
 
 /// A judgment of the last few seconds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -178,7 +178,7 @@ fn headline(snapshot: &Snapshot, file: &SystemFile, is_storm: bool) -> (Tone, St
         && snapshot.bottleneck.as_ref().is_some_and(|it| it.is_saturated);
     match (&snapshot.stopped, calm) {
         (Some(limit), _) => (Tone::Bad, tr!("The run stopped because {limit}")),
-        (_, Some(calm @ AFTERMATH..)) if is_metastable && !has_set_fault(file) => {
+        (_, Some(calm @ RECOVERY_TIME..)) if is_metastable && !has_set_fault(file) => {
             let (time, share) = (format::seconds(calm, 0), percent(failed + late));
             let text = if is_storm {
                 tr!("The last fault ended {time} ago, but retries are keeping the outage alive")

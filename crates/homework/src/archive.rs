@@ -37,7 +37,7 @@ pub(crate) fn unpack(
     for record in archive.entries() {
         let record = record.map_err(damaged)?;
         let path = String::from_utf8_lossy(record.file_path().as_bytes());
-        if !record.is_dir() && !is_clutter(&path) {
+        if !record.is_dir() && !is_os_metadata(&path) {
             let text = match is_zip(&path) {
                 true => Err(tr!("it’s a zip inside a zip, so unpack it and add its files").to_owned()),
                 false => read(&archive, &record, &mut budget),
@@ -50,7 +50,7 @@ pub(crate) fn unpack(
 }
 
 /// Returns `true` for the metadata that macOS and Windows add to folders.
-fn is_clutter(path: &str) -> bool {
+fn is_os_metadata(path: &str) -> bool {
     path.split(['/', '\\']).any(|part| matches!(part, "__MACOSX" | ".DS_Store" | "Thumbs.db"))
 }
 

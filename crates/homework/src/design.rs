@@ -1,7 +1,7 @@
 //! Grading design problems by running the submitted system file again.
 
 use faultline_i18n::{tr, trn};
-use faultline_system::{Problem, Ruling, SharedDesign, System};
+use faultline_system::{Judgment, Problem, SharedDesign, System};
 
 use crate::{Mark, Outcome, Task};
 
@@ -14,7 +14,7 @@ pub fn grade_design(task: &Task) -> Mark {
     };
     let text = &task.answer.code;
     let (mark, seed) = match System::parse(text).and_then(|design| problem.judge(&design)) {
-        Ok(Ruling { failure: None, report }) => {
+        Ok(Judgment { failure: None, report }) => {
             let reason = trn!(
                 "Meets the objectives with {n} machine.",
                 "Meets the objectives with {n} machines.",
@@ -22,7 +22,7 @@ pub fn grade_design(task: &Task) -> Mark {
             );
             (Mark::new(Outcome::Solved, reason), report.seed)
         }
-        Ok(Ruling { failure: Some(reason), report }) => (Mark::new(Outcome::Unsolved, reason), report.seed),
+        Ok(Judgment { failure: Some(reason), report }) => (Mark::new(Outcome::Unsolved, reason), report.seed),
         Err(reason) => (Mark::new(Outcome::Unsolved, tr!("The design can’t be checked: {reason}.")), 1),
     };
     let author: String = form_urlencoded::byte_serialize(task.student.as_str().as_bytes()).collect();

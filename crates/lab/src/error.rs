@@ -123,7 +123,7 @@ impl From<Failure> for CodeError {
 
 /// Returns the category and the message for a failure code and its arguments.
 fn explain(code: &str, name: &str, detail: &str) -> (ErrorKind, String) {
-    explain_habit(code, name)
+    explain_foreign_idiom(code, name)
         .map(|message| (ErrorKind::Unsupported, message))
         .or_else(|| explain_language(code, name))
         .or_else(|| explain_limit(code, name))
@@ -136,7 +136,7 @@ fn explain(code: &str, name: &str, detail: &str) -> (ErrorKind, String) {
 }
 
 /// Says what to write in place of something from another language or from one of Maelstrom's libraries.
-fn explain_habit(code: &str, name: &str) -> Option<String> {
+fn explain_foreign_idiom(code: &str, name: &str) -> Option<String> {
     let instead = |replacement: &str| {
         let name = if code == "member" { format!("node.{name}") } else { name.to_owned() };
         tr!("There is no `{name}` here. Write `{replacement}` instead")

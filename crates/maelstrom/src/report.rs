@@ -119,7 +119,7 @@ pub struct Report {
     /// The misbehavior that failed the test. If this is set, the history wasn't checked.
     pub misbehavior: Option<Misbehavior>,
     /// Suspicious behavior that didn't fail the test by itself.
-    pub oddities: Vec<Misbehavior>,
+    pub suspicious: Vec<Misbehavior>,
     /// The number of operations that were invoked.
     pub operation_count: usize,
     /// The results of each kind of operation.
@@ -147,7 +147,7 @@ impl Report {
             seed,
             assessment,
             misbehavior: run.misbehavior.clone(),
-            oddities: run.oddities.clone(),
+            suspicious: run.suspicious.clone(),
             operation_count: run.clients.invoked,
             operations: run.clients.stats.clone(),
             messages: run.network.counts,
@@ -210,7 +210,7 @@ impl Report {
             "evidence": evidence,
             "warnings": warnings,
             "misbehavior": self.misbehavior,
-            "oddities": self.oddities,
+            "oddities": self.suspicious,
             "availability": self.availability(),
             "operation_count": self.operation_count,
             "operations": self.operations,
@@ -270,9 +270,9 @@ impl Display for Report {
         writeln!(f, "{label} {}: {headline}\n  {}.", self.workload, capitalize(summary))?;
         evidence.iter().try_for_each(|line| writeln!(f, "    {line}"))?;
         self.misbehavior.iter().try_for_each(|misbehavior| misbehavior.write_quotes(f))?;
-        for oddity in &self.oddities {
-            writeln!(f, "\nWarning: {} {}.", oddity.node, oddity.problem)?;
-            oddity.write_quotes(f)?;
+        for behavior in &self.suspicious {
+            writeln!(f, "\nWarning: {} {}.", behavior.node, behavior.problem)?;
+            behavior.write_quotes(f)?;
         }
         warnings.iter().try_for_each(|warning| writeln!(f, "\nWarning: {warning}."))?;
         if let Some(per_operation) = self.messages_per_operation() {

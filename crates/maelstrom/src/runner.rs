@@ -81,7 +81,7 @@ pub(crate) struct Run {
     /// Misbehavior that fails the test regardless of the history.
     pub misbehavior: Option<Misbehavior>,
     /// Suspicious behavior that doesn't fail the test.
-    pub oddities: Vec<Misbehavior>,
+    pub suspicious: Vec<Misbehavior>,
     pub warnings: Vec<String>,
 }
 
@@ -146,7 +146,7 @@ impl<'a> Runner<'a> {
             Err(Stop::Misbehavior(misbehavior)) => Some(*misbehavior),
             Err(Stop::Error(error)) => return Err(error),
         };
-        let mut oddities = Vec::from_iter(self.stray_reply);
+        let mut suspicious = Vec::from_iter(self.stray_reply);
         let names = self.cluster.names.clone();
         // One lost request isn't a hang, unless nothing else worked either.
         let has_succeeded = self.clients.stats.values().any(|stats| stats.ok > 0);
@@ -154,16 +154,16 @@ impl<'a> Runner<'a> {
         if misbehavior.is_none() {
             let hang = (0..names.len()).find_map(|node| self.cluster.hang(node, threshold));
             if hang.is_none() && !has_succeeded {
-                oddities.extend(self.cluster.unresponsive());
+                suspicious.extend(self.cluster.unresponsive());
             }
             // A node may wait forever for a message that a fault dropped. That only costs availability.
-            if self.options.faults.nemesis.is_empty() { misbehavior = hang } else { oddities.extend(hang) }
+            if self.options.faults.nemesis.is_empty() { misbehavior = hang } else { suspicious.extend(hang) }
         }
         let mut warnings = Vec::new();
         for (name, tail) in names.iter().zip(self.cluster.stop()) {
             misbehavior
                 .iter_mut()
-                .chain(&mut oddities)
+                .chain(&mut suspicious)
                 .filter(|m| m.node == *name)
                 .for_each(|m| m.attach(&tail));
             if tail.log_is_full {
@@ -173,7 +173,7 @@ impl<'a> Runner<'a> {
                 ));
             }
         }
-        Ok(Run { clients: self.clients, network: self.network, misbehavior, oddities, warnings })
+        Ok(Run { clients: self.clients, network: self.network, misbehavior, suspicious, warnings })
     }
 
     fn run_phases(&mut self) -> Result<(), Stop> {

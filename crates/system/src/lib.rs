@@ -47,7 +47,7 @@ pub use file::{FileError, SystemFile};
 pub use import::{Import, import};
 pub use link::SharedDesign;
 pub use node::Node;
-pub use problem::{Judge, Problem, Ruling};
+pub use problem::{Judge, Judgment, Problem};
 pub use protocol::SLUG;
 pub use report::Report;
 pub use simulation::{Simulation, simulate};

@@ -4,7 +4,7 @@ mod judge;
 
 use serde::Deserialize;
 
-pub use self::judge::{Judge, Ruling};
+pub use self::judge::{Judge, Judgment};
 use crate::file::{Autoscale, Balancer, Cache, Call, Queue, from_yaml};
 use crate::system::{Component, Kind};
 use crate::{FileError, System};
@@ -100,11 +100,11 @@ impl Problem {
     /// # Errors
     ///
     /// Fails if the design breaks the rules; see [`Problem::check`].
-    pub fn judge(&self, design: &System) -> Result<Ruling, FileError> {
+    pub fn judge(&self, design: &System) -> Result<Judgment, FileError> {
         let mut judge = Judge::new(self, design)?;
         loop {
-            if let Some(ruling) = judge.advance(u32::MAX) {
-                return Ok(ruling);
+            if let Some(judgment) = judge.advance(u32::MAX) {
+                return Ok(judgment);
             }
         }
     }

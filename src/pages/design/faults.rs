@@ -102,7 +102,7 @@ impl Switch {
 
     fn chip(self) -> View {
         view! {
-            <button type="button" class="chip" class:design-fault=move || !self.is_active.get() class:design-cure=self.is_active
+            <button type="button" class="chip" class:design-fault=move || !self.is_active.get() class:design-repair=self.is_active
                 aria-label=move || self.label() on:click=move |_| self.flip()>{move || self.verb()}</button>
         }
     }
@@ -115,10 +115,10 @@ pub fn handles(page: Page, name: String, kind: Kind, state: Memo<ComponentState>
     let handles =
         faults.map(|fault| Switch::for_component(page, fault, &name, state).handle()).collect_view();
     let active = Memo::new(move |_| state.read().machines.iter().find_map(|it| it.faults.first().copied()));
-    let cure = move || {
+    let repair = move || {
         active.get().map(|fault| untrack(|| Switch::for_component(page, fault, &name, state).handle()))
     };
-    view! { <div class="design-handles">{handles}</div><div class="design-remedy">{cure}</div> }
+    view! { <div class="design-handles">{handles}</div><div class="design-repair-handle">{repair}</div> }
 }
 
 fn applicable(kind: Kind) -> impl Iterator<Item = InjectionKind> {

@@ -21,7 +21,7 @@ use crate::ui::*;
 /// The screens on which the picture is as tall as it needs to be. `style/design.css` has the same query.
 const SMALL_SCREEN: &str = "(width < 860px), (height < 520px)";
 /// The most machines of a component that get a mark each.
-const MAX_PIPS: usize = 9;
+const MAX_MACHINE_DOTS: usize = 9;
 /// The most dots in the pile of requests that wait at a component.
 const MAX_PILE: u32 = 12;
 /// The share of a call's attempts that must fail for its wire to show it.
@@ -77,7 +77,7 @@ pub fn picture(page: Page, charts: View) -> View {
             <div class="design-picture" node_ref=frame on:click=move |event| gestures.tap_ground(&event)>
                 {canvas(placed, element, content)}
             </div>
-            <div class="design-shelf">
+            <div class="design-footer">
                 {faults::zones(page)}
                 <ul class="design-legend" role="list">
                     <li data-hue="blue">{tr!("request")}</li>
@@ -214,7 +214,7 @@ fn values(kind: Kind, state: &ComponentState) -> View {
         _ => view! { <span>{rate(state.requests)}</span> },
     };
     let fault = state.machines.iter().find_map(|machine| machine.faults.first().copied());
-    let pip = |machine: &MachineState| {
+    let machine_dot = |machine: &MachineState| {
         view! { <i data-hue=faults::zone_hue(machine.zone) class:primary=machine.is_primary></i> }
     };
     let in_service = || state.machines.iter().filter(|it| !it.is_spare);
@@ -228,9 +228,9 @@ fn values(kind: Kind, state: &ComponentState) -> View {
         }
         None if waiting.is_none()
             && in_service().any(|it| it.zone.is_some())
-            && in_service().count() <= MAX_PIPS =>
+            && in_service().count() <= MAX_MACHINE_DOTS =>
         {
-            view! { <span class="design-pips">{in_service().map(pip).collect_view()}</span> }
+            view! { <span class="design-machine-dots">{in_service().map(machine_dot).collect_view()}</span> }
         }
         None => ().into_view(),
     };

@@ -17,7 +17,7 @@ use crate::ui::*;
 
 /// The state of the page.
 #[derive(Clone, Copy)]
-struct Desk {
+struct PageState {
     assignment: RwSignal<Option<Assignment>>,
     student: RwSignal<Option<StudentId>>,
     /// Grades the student's work exactly as the teacher will.
@@ -31,7 +31,7 @@ struct Desk {
 }
 
 pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
-    let desk = Desk {
+    let page = PageState {
         message: RwSignal::new(link_problem(&assignment).map(Err)),
         assignment: RwSignal::new(assignment.ok()),
         student: RwSignal::new(storage::current_student()),
@@ -39,18 +39,18 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         conflicts: RwSignal::new(vec![]),
         checked: StoredValue::new(None),
     };
-    desk.check_work();
+    page.check_work();
     // Work can be saved in another tab, or on a page that the student has come back from.
-    on_window(ev::storage, move |_| desk.reload());
-    on_window(ev::pageshow, move |_| desk.reload());
-    on_dropped_files(move |files| files.into_iter().take(1).for_each(|file| desk.open(file)));
-    let assignment = Memo::new(move |_| desk.assignment.get());
-    let student = Memo::new(move |_| desk.student.get());
+    on_window(ev::storage, move |_| page.reload());
+    on_window(ev::pageshow, move |_| page.reload());
+    on_dropped_files(move |files| files.into_iter().take(1).for_each(|file| page.open(file)));
+    let assignment = Memo::new(move |_| page.assignment.get());
+    let student = Memo::new(move |_| page.student.get());
     let content = move || {
-        let Some(assignment) = assignment.get() else { return desk.welcome() };
+        let Some(assignment) = assignment.get() else { return page.welcome() };
         document().set_title(&format!("{} · Faultline", assignment.title()));
         if !storage::remember(&assignment) {
-            desk.message.set(Some(Err(storage_error())));
+            page.message.set(Some(Err(storage_error())));
         }
         with_listings(Some(assignment.items().to_vec()), move |listings| {
             let (title, terms) = (assignment.title().to_owned(), terms(&assignment));
@@ -59,14 +59,14 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
                 <p class="homework-kicker">{tr!("Homework")}</p>
                 <h1>{title}</h1>
                 {terms}
-                {move || desk.work(&assignment, student.get(), &listings)}
+                {move || page.work(&assignment, student.get(), &listings)}
             }
         })
     };
     view! { <div class="homework-narrow">{content}</div> }
 }
 
-impl Desk {
+impl PageState {
     fn submission(self) -> Option<Submission> {
         Some(storage::submission(&self.student.get_untracked()?, &self.assignment.get_untracked()?))
     }

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_system::{Compared, Comparison, Judge, Problem, Ruling, System, import};
+use faultline_system::{Compared, Comparison, Judge, Judgment, Problem, System, import};
 use serde::{Deserialize, Serialize};
 
 use super::client::{WorkerTask, start_task};
@@ -38,7 +38,7 @@ pub enum SimulateResponse {
     /// The share of the work that is done, from 0 to 1.
     Progress(f64),
     Compared(Box<Compared>),
-    Judged(Judgment),
+    Judged(JudgmentSummary),
     Imported {
         text: String,
         guesses: Vec<String>,
@@ -47,9 +47,9 @@ pub enum SimulateResponse {
     Failed(String),
 }
 
-/// The parts of a [`Ruling`] that the page shows.
+/// The parts of a [`Judgment`] that the page shows.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Judgment {
+pub struct JudgmentSummary {
     /// One sentence on why the design fails, or `None` if it passes.
     pub failure: Option<String>,
     /// The seed of the last run, which the remaining fields describe.
@@ -115,11 +115,11 @@ impl SimulateJob {
         Some(match self {
             SimulateJob::Compare(job) => SimulateResponse::Compared(Box::new(job.advance(BATCH_EVENTS)?)),
             SimulateJob::Judge(job) => {
-                let Ruling { failure, report } = job.advance(BATCH_EVENTS)?;
+                let Judgment { failure, report } = job.advance(BATCH_EVENTS)?;
                 let (findings, objectives) = (report.findings(), report.objectives.into_iter());
                 let objectives = objectives.map(|it| (it.name.to_owned(), it.actual, it.is_met)).collect();
                 let (seed, machines) = (report.seed, report.machines);
-                SimulateResponse::Judged(Judgment { failure, seed, machines, objectives, findings })
+                SimulateResponse::Judged(JudgmentSummary { failure, seed, machines, objectives, findings })
             }
             SimulateJob::Import { text, guesses } => {
                 SimulateResponse::Imported { text: text.clone(), guesses: guesses.clone() }

@@ -129,13 +129,13 @@ impl<'a> Adversary<'a> {
         let request_rate = self.dice.one_of([5, 20, 60]);
         let fault_rate = self.dice.one_of([3, 10, 25]);
         let repair_rate = self.dice.one_of([2, 10, 30]);
-        let ambush_rate = self.dice.one_of([0, 20, 50]);
-        let disorder =
+        let unsynced_restart_rate = self.dice.one_of([0, 20, 50]);
+        let reorder_rate =
             if self.faults.contains(&FailureMode::Reorder) { self.dice.one_of([0, 20, 95]) } else { 0 };
         self.request();
         while self.take_turn() {
             let exposed = self.execution.last_speaker.take().or(self.execution.last_writer.take());
-            if exposed.is_some() && self.dice.chance(ambush_rate) {
+            if exposed.is_some() && self.dice.chance(unsynced_restart_rate) {
                 self.inject_fault(exposed);
             } else if self.requests_left > 0 && self.dice.chance(request_rate) {
                 self.request();
@@ -143,7 +143,7 @@ impl<'a> Adversary<'a> {
                 self.inject_fault(None);
             } else if self.dice.chance(repair_rate) {
                 self.repair();
-            } else if !(self.dice.chance(disorder) && self.jump_the_queue() || self.run_next()) {
+            } else if !(self.dice.chance(reorder_rate) && self.jump_the_queue() || self.run_next()) {
                 // Nothing can happen by itself.
                 let pause = Duration::millis(self.dice.one_of([0, 1, 20, 300]).into());
                 self.execution.make(&Move::Wait(pause));
@@ -303,7 +303,10 @@ impl<'a> Adversary<'a> {
     /// Returns the messages that satisfy `filter` and aren't already lost, oldest first.
     fn messages(&self, filter: impl Fn(&Message) -> bool) -> Vec<MessageKey> {
         let messages = self.execution.messages.iter();
-        messages.filter(|message| !message.is_doomed && filter(message)).map(|message| message.key).collect()
+        messages
+            .filter(|message| !message.is_on_cut_link && filter(message))
+            .map(|message| message.key)
+            .collect()
     }
 
     fn is_held(&self, message: &Message) -> bool {

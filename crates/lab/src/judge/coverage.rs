@@ -25,7 +25,7 @@ pub(super) enum Kind {
     /// The fate of one value.
     Fate,
     /// The fates of two values that different nodes hold.
-    Rivalry,
+    Conflict,
     /// The order of the numbers on the disks, such as terms and ballots.
     Order,
     /// The effects of one handler call in the latest round.
@@ -138,7 +138,7 @@ impl Coverage {
                 batches[..index].iter().filter(|it| is_open(it[0]) && it[0].holders != fate.holders)
             {
                 let relation = (earlier[0].holders & fate.holders != 0, earlier.len() > batch.len());
-                features.push((Kind::Rivalry, stable_hash(&(earlier[0].class(), fate.class(), relation))));
+                features.push((Kind::Conflict, stable_hash(&(earlier[0].class(), fate.class(), relation))));
             }
         }
         features.push((Kind::Order, order_of_numbers(execution, nodes)));

@@ -68,7 +68,7 @@ pub(super) struct Message {
     /// The time at which a punctual network would deliver or lose it.
     pub due: Time,
     /// Whether it was sent on a cut link.
-    pub is_doomed: bool,
+    pub is_on_cut_link: bool,
     /// Whether the network made it by duplicating another.
     pub is_copy: bool,
 }
@@ -238,7 +238,7 @@ impl Execution {
 
     /// Returns the next event to happen by itself, counting only the messages that `is_moving` accepts.
     pub fn next_pending(&self, is_moving: impl Fn(&Message) -> bool) -> Option<(Time, Pending)> {
-        let messages = self.messages.iter().filter(|message| message.is_doomed || is_moving(message));
+        let messages = self.messages.iter().filter(|message| message.is_on_cut_link || is_moving(message));
         let messages = messages.map(|message| (message.due, Pending::Message(message.id)));
         let timers = self.timers.iter().map(|timer| (timer.due, Pending::Timer(timer.node, timer.id)));
         let writes = self.writes.iter().map(|&(due, node)| (due, Pending::Write(node)));
@@ -253,7 +253,7 @@ impl Execution {
             Pending::Timer(node, id) => self.fire(node, id, false),
             Pending::Message(id) => {
                 let Some(message) = self.message(id) else { return };
-                if !message.is_doomed {
+                if !message.is_on_cut_link {
                     self.record(Move::Message(MessageAction::Deliver, message.key), Action::Deliver(id));
                 } else if self.cut_links.contains(&(message.key.from, message.key.to)) {
                     self.apply(Action::Deliver(id));
@@ -356,7 +356,7 @@ impl Execution {
     }
 
     fn find(&self, key: MessageKey) -> Option<Message> {
-        let candidates = || self.messages.iter().filter(|message| !message.is_doomed);
+        let candidates = || self.messages.iter().filter(|message| !message.is_on_cut_link);
         let is_similar = |message: &&Message| {
             self.matches_loosely && MessageKey { body_hash: key.body_hash, ..message.key } == key
         };
@@ -457,13 +457,19 @@ impl Execution {
             let mut hasher = StableHasher::new();
             body.hash(&mut hasher);
             let key = MessageKey { from, to, kind: body.kind, body_hash: hasher.finish() };
-            let is_doomed = !is_duplicate && self.cut_links.contains(&(from, to));
-            let latency = match (from == to, is_doomed) {
+            let is_on_cut_link = !is_duplicate && self.cut_links.contains(&(from, to));
+            let latency = match (from == to, is_on_cut_link) {
                 (true, _) => Duration::ZERO,
                 (false, true) => HALF_LATENCY,
                 (false, false) => LATENCY,
             };
-            self.messages.push(Message { id, key, due: now + latency, is_doomed, is_copy: is_duplicate });
+            self.messages.push(Message {
+                id,
+                key,
+                due: now + latency,
+                is_on_cut_link,
+                is_copy: is_duplicate,
+            });
             self.sent_count += u32::from(from != to && !is_duplicate);
         }
         faultline_model::sort_by_key(&mut self.messages[known..], |message| message.id);

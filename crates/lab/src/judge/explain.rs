@@ -12,7 +12,7 @@ use super::narrator::{Scene, first_line, scenes};
 use super::plan::Plan;
 use super::replay::replay;
 use super::settle::{message_budget, unmet_goal};
-use super::waiting::Standstill;
+use super::waiting::StuckRun;
 use super::{Failure, Step};
 use crate::inspect::{self, ActionKind};
 use crate::properties::SAFETY;
@@ -36,13 +36,13 @@ pub(super) fn explain(execution: &Execution, scenario: Scenario, plan: &Plan) ->
     let (mut timeline, events) = replay(scenario, &execution.trace[..length]);
     let scenes = scenes(&mut timeline);
     let first_settling = events.get(settle_start).copied().unwrap_or(u32::MAX);
-    let standstill = Standstill::new(execution, &scenes, first_settling);
+    let stuck_run = StuckRun::new(execution, &scenes, first_settling);
     let finding = match execution.violation {
         Some(Violation::OverBudget) => over_budget(execution, plan, &scenes),
         Some(Violation::Flood) => flood(&timeline, &scenes, first_settling),
         Some(Violation::Safety(property)) => unsafe_state(property, &timeline, &scenes),
         Some(Violation::Liveness) | None => {
-            stuck(execution, &standstill, &mut timeline, &scenes, first_settling)
+            stuck(execution, &stuck_run, &mut timeline, &scenes, first_settling)
         }
     };
     let (Finding { property, headline, nodes, line, steps, conclusion }, mut run) =
@@ -82,7 +82,7 @@ pub(super) fn explain(execution: &Execution, scenario: Scenario, plan: &Plan) ->
         (failure.headline, failure.cause, failure.line) = (cause.headline, Some(cause.step), cause.line);
     }
     if execution.violation == Some(Violation::Liveness) && error.is_none() && plan.nodes.len() > 1 {
-        let describe = |node: &NodeId| standstill.describe(*node, &timeline, &failure.steps);
+        let describe = |node: &NodeId| stuck_run.describe(*node, &timeline, &failure.steps);
         failure.waiting = plan.nodes.iter().map(describe).filter(|text| !text.is_empty()).collect();
     }
     failure
@@ -144,7 +144,7 @@ fn unsafe_state(property: &str, timeline: &Timeline, scenes: &[Scene]) -> Findin
 /// Explains a liveness failure, and moves the cursor back to the point where the outcome is clear.
 fn stuck(
     execution: &Execution,
-    standstill: &Standstill<'_>,
+    stuck_run: &StuckRun<'_>,
     timeline: &mut Timeline,
     scenes: &[Scene],
     first_settling: u32,
@@ -152,7 +152,7 @@ fn stuck(
     let finding = Finding::from(unmet_goal(&execution.world));
     let cast = timeline.world().cast();
     let last_changes: Vec<u32> =
-        cast.iter().filter_map(|(node, _)| Some(standstill.last_change(node)?.number)).collect();
+        cast.iter().filter_map(|(node, _)| Some(stuck_run.last_change(node)?.number)).collect();
     let steps = list_steps(timeline, scenes, first_settling, &last_changes);
     let is_listed = |scene: &&Scene| steps.iter().any(|step| step.event == scene.number);
     // A node that stays down can't resend a message, or receive one.
@@ -163,7 +163,7 @@ fn stuck(
             && scene.event.peer.is_some_and(is_up)
     };
     let loss = scenes.iter().filter(is_listed).rfind(is_loss);
-    let blamed = finding.nodes.first().and_then(|name| standstill.line(cast.find(name)?));
+    let blamed = finding.nodes.first().and_then(|name| stuck_run.line(cast.find(name)?));
     let sent_by = loss.and_then(|scene| scene.message.as_ref()?.line);
     let line =
         if execution.next_pending(|_| true).is_some() { blamed.or(sent_by) } else { sent_by.or(blamed) };

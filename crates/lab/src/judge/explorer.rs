@@ -158,21 +158,27 @@ impl Explorer {
 
     /// Tries each tactic with one group, and queues the runs that reach a new layout.
     fn survey(&mut self, parent: &Branch, group: &[NodeId], plan: &Plan) -> Result<(), Failed> {
-        use Tactic::{Delegate, Echo, Hoard, Mislead, Reach, Resume, Spread, Stall, Trickle, Usurp};
+        use Tactic::{
+            Delegate, Echo, Reach, Resume, Spread, StaleLeaders, Stall, Trickle, UnrelatedReplies, WriteAlone,
+        };
         let tactics: &[Tactic] = match parent.last_unique + 1 - FIRST_VALUE {
             _ if plan.templates.is_empty() => &[Stall(2), Stall(4), Stall(0), Stall(1)],
             _ if !plan.has_campaigns() => &[Stall(2), Stall(6), Reach(0), Reach(1), Delegate],
             // Two rival batches of values are enough for Figure 8 of the Raft paper.
-            0 => &[Hoard(FIRST_BATCH), Mislead, Trickle],
-            FIRST_BATCH => {
-                &[Spread, Hoard(1), Mislead, Usurp { after_restart: true }, Usurp { after_restart: false }]
-            }
-            _ => &[Spread, Mislead],
+            0 => &[WriteAlone(FIRST_BATCH), UnrelatedReplies, Trickle],
+            FIRST_BATCH => &[
+                Spread,
+                WriteAlone(1),
+                UnrelatedReplies,
+                StaleLeaders { after_restart: true },
+                StaleLeaders { after_restart: false },
+            ],
+            _ => &[Spread, UnrelatedReplies],
         };
         for &tactic in tactics {
             let Some(branch) = self.try_tactic(parent, group, tactic, plan)? else { break };
             self.keep(&branch, plan);
-            let is_dead_end = matches!(tactic, Mislead | Trickle | Usurp { .. });
+            let is_dead_end = matches!(tactic, UnrelatedReplies | Trickle | StaleLeaders { .. });
             if is_dead_end || !self.layouts.insert(branch.coverage.layout(&branch.execution, plan)) {
                 continue;
             }
@@ -219,7 +225,7 @@ impl Explorer {
             for _ in 0..group.len() {
                 group.rotate_left(1);
                 self.fork(&branch, plan, |adversary| {
-                    Round::new(adversary, &mut (), group.clone()).play_calmly()
+                    Round::new(adversary, &mut (), group.clone()).play_undisturbed()
                 })?;
             }
         }
@@ -259,8 +265,8 @@ impl Explorer {
 
     /// Picks a run to extend.
     fn choose(&mut self) -> Rc<Branch> {
-        use Kind::{Behavior, Fate, Order, Rivalry};
-        let kinds = [Fate, Fate, Rivalry, Rivalry, Rivalry, Order, Order, Behavior];
+        use Kind::{Behavior, Conflict, Fate, Order};
+        let kinds = [Fate, Fate, Conflict, Conflict, Conflict, Order, Order, Behavior];
         let available = Vec::from_iter(kinds.iter().filter_map(|kind| self.niches.get(kind)));
         let niches = self.dice.pick(&available).filter(|_| self.dice.chance(96));
         let niche = niches.and_then(|niches| niches.values().min_by_key(|niche| niche.visits));

@@ -33,7 +33,7 @@ enum Pass {
     /// Removes every duplication whose copy never arrives.
     Prune,
     /// Fires every timer right away, so that the timers due before it can be removed.
-    Hasten,
+    FireEarly,
     /// Removes this many consecutive moves.
     Remove(usize),
     /// Lets an early timer fire when it's due instead, which is easier to follow.
@@ -80,7 +80,7 @@ impl Shrinker {
                 self.try_moves(&used.collect::<Vec<_>>(), length, plan);
                 self.position = 0;
             }
-            Pass::Hasten => {
+            Pass::FireEarly => {
                 moves.iter_mut().for_each(|step| set_early(step, true));
                 self.try_moves(&moves, length, plan);
                 self.position = 0;
@@ -106,8 +106,8 @@ impl Shrinker {
     fn start_next_pass(&mut self, length: usize, plan: &Plan) {
         self.position = length;
         self.pass = match self.pass {
-            Pass::Prune if plan.stage.allows(FailureMode::EarlyTimers) => Pass::Hasten,
-            Pass::Prune | Pass::Hasten => Pass::Remove(length.div_ceil(2).max(1)),
+            Pass::Prune if plan.stage.allows(FailureMode::EarlyTimers) => Pass::FireEarly,
+            Pass::Prune | Pass::FireEarly => Pass::Remove(length.div_ceil(2).max(1)),
             Pass::Remove(1) if self.fruitless_passes >= 2 => Pass::Relax,
             Pass::Remove(1) => {
                 // Removing a move can change the terms or sequence numbers in later messages, which calls for loose

@@ -15,7 +15,7 @@ use crate::inspect::ActionKind;
 const MAX_REPEATS: usize = 3;
 
 /// The end of a run that never finishes.
-pub(super) struct Standstill<'a> {
+pub(super) struct StuckRun<'a> {
     execution: &'a Execution,
     scenes: &'a [Scene],
     /// The second half of the events since the last fault, if the run goes on forever.
@@ -30,12 +30,12 @@ fn handler_line(scene: &Scene) -> Option<u32> {
     first_line(&scene.activity.as_ref()?.handler)
 }
 
-impl<'a> Standstill<'a> {
+impl<'a> StuckRun<'a> {
     /// Examines a run in which no faults occur from event `first_settling` on.
-    pub fn new(execution: &'a Execution, scenes: &'a [Scene], first_settling: u32) -> Standstill<'a> {
+    pub fn new(execution: &'a Execution, scenes: &'a [Scene], first_settling: u32) -> StuckRun<'a> {
         let settling = scenes.iter().rev().take_while(|scene| scene.number >= first_settling).count();
         let length = if execution.next_pending(|_| true).is_some() { settling / 2 } else { 0 };
-        Standstill { execution, scenes, steady: &scenes[scenes.len() - length..] }
+        StuckRun { execution, scenes, steady: &scenes[scenes.len() - length..] }
     }
 
     fn is_up(&self, node: NodeId) -> bool {

@@ -1,4 +1,4 @@
-//! The verdict on any state: the latest harm to a record, or else whatever keeps records from flowing.
+//! The verdict on any state: the latest anomaly, or else whatever keeps records from flowing.
 
 use faultline_model::prelude::*;
 
@@ -6,21 +6,22 @@ use super::properties::{Global, controller, leader, sink};
 use super::sink::Output;
 use super::{BROKER, CONSUMER, CommitMode, Kafka, PRODUCER, Partition, SINK, partitions};
 
-/// The number of later acknowledgments after which the harm to a record is no longer reported.
+/// The number of later acknowledgments after which an anomaly is no longer reported.
 const RECENT: u64 = 5;
 
 /// Something that went wrong with one record.
-struct Harm {
+struct Anomaly {
     partition: Partition,
     sequence: u64,
     verdict: SystemVerdict,
 }
 
 pub(super) fn judge(global: &Global<'_>, conditions: &dyn Conditions) -> SystemVerdict {
-    let mut harms = harms(global);
-    let is_recent = |harm: &Harm| !global.ghost.contains_key(&(harm.partition, harm.sequence + RECENT));
-    if let Some(index) = harms.iter().rposition(is_recent) {
-        return harms.swap_remove(index).verdict;
+    let mut anomalies = anomalies(global);
+    let is_recent =
+        |anomaly: &Anomaly| !global.ghost.contains_key(&(anomaly.partition, anomaly.sequence + RECENT));
+    if let Some(index) = anomalies.iter().rposition(is_recent) {
+        return anomalies.swap_remove(index).verdict;
     }
     let obstacle = obstacle(global, conditions);
     if let Some(broker) = lagging_broker(global).filter(|_| obstacle.is_none()) {
@@ -32,7 +33,7 @@ pub(super) fn judge(global: &Global<'_>, conditions: &dyn Conditions) -> SystemV
     }
     let (tone, text) = match obstacle {
         Some(text) => (Tone::Warn, text),
-        None if harms.is_empty() => (Tone::Good, tr!("No record has been lost or repeated")),
+        None if anomalies.is_empty() => (Tone::Good, tr!("No record has been lost or repeated")),
         None => (Tone::Neutral, tr!("Records are flowing again")),
     };
     SystemVerdict::new(tone, text, &[])
@@ -51,11 +52,15 @@ pub(super) fn repeated_outputs<'a>(global: &Global<'a>) -> impl Iterator<Item = 
     sink(global).outputs.iter().filter(move |output| !seen.insert((output.partition, output.record.sequence)))
 }
 
-/// Returns the harm done so far, in the order in which it happens on a record's way to the sink.
-fn harms(global: &Global<'_>) -> Vec<Harm> {
-    let (mut harms, sink_id) = (vec![], global.cast.node_with_role(SINK));
+/// Returns the anomalies so far, in the order in which they happen on a record's way to the sink.
+fn anomalies(global: &Global<'_>) -> Vec<Anomaly> {
+    let (mut anomalies, sink_id) = (vec![], global.cast.node_with_role(SINK));
     let mut add = |partition, sequence, text: String, node| {
-        harms.push(Harm { partition, sequence, verdict: SystemVerdict::new(Tone::Bad, text, &[node]) });
+        anomalies.push(Anomaly {
+            partition,
+            sequence,
+            verdict: SystemVerdict::new(Tone::Bad, text, &[node]),
+        });
     };
     for partition in partitions(global.params) {
         let Some(leader) = leader(global, partition) else { continue };
@@ -80,7 +85,7 @@ fn harms(global: &Global<'_>) -> Vec<Harm> {
     for Output { partition, record, .. } in repeated_outputs(global) {
         add(*partition, record.sequence, tr!("“{value}” was processed twice", value = record.value), sink_id);
     }
-    harms
+    anomalies
 }
 
 /// Returns the offset below which the consumers should have processed every record of a partition.

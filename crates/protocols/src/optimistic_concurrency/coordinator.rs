@@ -19,7 +19,7 @@ const BACKOFF: Purpose = Purpose::new("transaction backoff");
 const THINK_TIME: Purpose = Purpose::new("transaction think time");
 const KEYS: Purpose = Purpose::new("transaction keys");
 
-fn uses_optimism(cx: &Ctx<'_>) -> bool {
+fn is_optimistic(cx: &Ctx<'_>) -> bool {
     cx.params().mode.of(cx.me(), cx.cast()) == Mode::Optimistic
 }
 
@@ -74,7 +74,7 @@ impl Request {
             let mut key =
                 NAMED_KEYS.get(index).map_or_else(|| format!("k{}", index + 1), |&key| key.to_owned());
             // In a race, the optimistic side's keys have even hashes and the other's have odd ones.
-            if knobs.mode == Mode::Race && hash(&key).is_multiple_of(2) != uses_optimism(cx) {
+            if knobs.mode == Mode::Race && hash(&key).is_multiple_of(2) != is_optimistic(cx) {
                 key.push('a');
             }
             accesses.entry(Symbol::from(key)).or_insert(if position == 0 {
@@ -323,7 +323,7 @@ impl Coordinator {
     /// Reads the next object. After the last one, computes the writes and sends them to their primaries.
     fn execute(&mut self, cx: &mut Ctx<'_>) {
         let request = self.request.as_ref().expect("only a request is executed");
-        let (stamp, is_optimistic) = (self.stamp, uses_optimism(cx));
+        let (stamp, is_optimistic) = (self.stamp, is_optimistic(cx));
         let unread = request.accesses.iter().find(|(key, _)| !self.reads.contains_key(*key));
         if let Some((key, access)) = unread {
             let (rule, msg) = match access {
@@ -349,7 +349,7 @@ impl Coordinator {
     }
 
     fn reads_to_validate(&self, cx: &Ctx<'_>) -> impl Iterator<Item = &Symbol> {
-        let is_needed = uses_optimism(cx) && cx.params().validate_reads;
+        let is_needed = is_optimistic(cx) && cx.params().validate_reads;
         self.reads.keys().filter(move |key| is_needed && !self.writes.contains_key(*key))
     }
 
@@ -441,7 +441,7 @@ impl Coordinator {
 
     /// Addresses `msg` to every primary at which the transaction may hold a lock.
     fn address_lock_holders(&self, msg: &Msg, cx: &Ctx<'_>) -> Vec<(NodeId, Msg)> {
-        let locked = if uses_optimism(cx) { &self.writes } else { &self.reads };
+        let locked = if is_optimistic(cx) { &self.writes } else { &self.reads };
         // After a crash, the read set is unknown.
         let may_hold_lock = |&primary: &NodeId| {
             self.request.is_none() || locked.keys().any(|key| primary_of(key, cx.cast()) == primary)

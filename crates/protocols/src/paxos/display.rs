@@ -173,17 +173,17 @@ impl Learner {
     }
 }
 
-/// How a ballot stands, as an observer of all acceptors sees it.
+/// The status of a ballot, as an observer of all acceptors sees it.
 #[derive(Clone, Copy, PartialEq)]
-enum Standing {
+enum BallotStatus {
     Open,
     Chosen,
     /// So many acceptors have promised a higher ballot that this one can't reach a majority.
     TooLate,
 }
 
-/// Returns a ballot's standing, and the positions of the acceptors that have accepted its proposal.
-fn count_votes(global: &Global<'_>, ballot: u64) -> (Standing, Vec<u16>) {
+/// Returns a ballot's status, and the positions of the acceptors that have accepted its proposal.
+fn count_votes(global: &Global<'_>, ballot: u64) -> (BallotStatus, Vec<u16>) {
     let (knobs, ghost, needed) = (global.params, global.ghost, global.cast.majority());
     let proposal = ghost.proposals.get(&ballot);
     let voters = proposal.and_then(|(value, _)| ghost.votes.get(&Vote { ballot, value: value.clone() }));
@@ -197,25 +197,25 @@ fn count_votes(global: &Global<'_>, ballot: u64) -> (Standing, Vec<u16>) {
         votes.extend(has_voted.then_some(position));
         possible += usize::from(has_voted || acceptor.promised <= ballot);
     }
-    let standing = if votes.len() >= needed {
-        Standing::Chosen
+    let status = if votes.len() >= needed {
+        BallotStatus::Chosen
     } else if knobs.two_phases && knobs.keep_promise && possible < needed {
-        Standing::TooLate
+        BallotStatus::TooLate
     } else {
-        Standing::Open
+        BallotStatus::Open
     };
-    (standing, votes)
+    (status, votes)
 }
 
 /// Counts the votes in each recent ballot.
 fn tally(global: &Global<'_>) -> Tally {
     let ghost = global.ghost;
     let row = |&ballot: &u64| {
-        let (standing, votes) = count_votes(global, ballot);
-        let remark = match standing {
-            Standing::Open => "",
-            Standing::Chosen => tr!("chosen"),
-            Standing::TooLate => tr!("too late"),
+        let (status, votes) = count_votes(global, ballot);
+        let remark = match status {
+            BallotStatus::Open => "",
+            BallotStatus::Chosen => tr!("chosen"),
+            BallotStatus::TooLate => tr!("too late"),
         };
         TallyRow {
             label: if global.params.two_phases {
@@ -238,10 +238,10 @@ fn tally(global: &Global<'_>) -> Tally {
 
 /// Draws each proposer's ballots over time, each until the next one starts.
 fn lanes(global: &Global<'_>) -> Lanes {
-    let card = |text: String, standing| match standing {
-        Standing::Open => Card::new(text).hue(Hue::Violet),
-        Standing::Chosen => Card::new(text).hue(Hue::Green).solid(true),
-        Standing::TooLate => Card::new(text).hue(Hue::Red).struck_out(true),
+    let card = |text: String, status| match status {
+        BallotStatus::Open => Card::new(text).hue(Hue::Violet),
+        BallotStatus::Chosen => Card::new(text).hue(Hue::Green).solid(true),
+        BallotStatus::TooLate => Card::new(text).hue(Hue::Red).struck_out(true),
     };
     let lane = |(id, node, _): (NodeId, &Paxos, bool)| {
         let Paxos::Proposer(Proposer { started: DisplayOnly(started), .. }) = node else { return None };
@@ -254,13 +254,13 @@ fn lanes(global: &Global<'_>) -> Lanes {
         Some(Lane { node: Some(id), bars: started.iter().enumerate().map(bar).collect(), ..Lane::default() })
     };
     let key = [
-        (tr!("in progress"), Standing::Open),
-        (tr!("too late"), Standing::TooLate),
-        (tr!("chosen"), Standing::Chosen),
+        (tr!("in progress"), BallotStatus::Open),
+        (tr!("too late"), BallotStatus::TooLate),
+        (tr!("chosen"), BallotStatus::Chosen),
     ];
     Lanes {
         lanes: global.nodes().filter_map(lane).collect(),
-        key: key.map(|(text, standing)| card(text.to_owned(), standing)).to_vec(),
+        key: key.map(|(text, status)| card(text.to_owned(), status)).to_vec(),
         ..Lanes::default()
     }
 }

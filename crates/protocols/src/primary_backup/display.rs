@@ -47,8 +47,8 @@ impl ProtocolDisplay for PrimaryBackup {
                 _ => None,
             })
         };
-        if let Some(harm) = harm(global) {
-            return Some(harm);
+        if let Some(anomaly) = anomaly(global) {
+            return Some(anomaly);
         }
         let running =
             |mode| servers().find(|&(id, it)| it.mode == mode && conditions.is_running(id)).map(|(id, _)| id);
@@ -90,7 +90,7 @@ impl ProtocolDisplay for PrimaryBackup {
 }
 
 /// Reports a split brain, or the recent writes that a failover has lost.
-fn harm(global: &GlobalState<'_, PrimaryBackup>) -> Option<SystemVerdict> {
+fn anomaly(global: &GlobalState<'_, PrimaryBackup>) -> Option<SystemVerdict> {
     let (id, server) = match live_servers(global)[..] {
         [] => return None,
         [only] => only,

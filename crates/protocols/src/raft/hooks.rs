@@ -45,7 +45,7 @@ pub(super) fn before_apply(server: &mut Server, cx: &mut Ctx<'_>) -> bool {
 
 pub(super) fn intercept_election_timeout(server: &mut Server, cx: &mut Ctx<'_>) -> bool {
     if server.is_non_voter(cx) {
-        server.sit_out_election(cx);
+        server.skip_election(cx);
     } else if cx.params().pre_vote {
         server.start_pre_vote(cx);
     } else {

@@ -207,7 +207,7 @@ impl Server {
     }
 
     /// Handles the election timeout of a server that must not campaign.
-    pub(super) fn sit_out_election(&mut self, cx: &mut Ctx<'_>) {
+    pub(super) fn skip_election(&mut self, cx: &mut Ctx<'_>) {
         cx.because(NOT_A_VOTER);
         // A removed server won't hear of later leaders, so it must stop redirecting clients.
         self.leader = None;

@@ -11,7 +11,7 @@ const MAX_EVENTS: u32 = 1_000_000;
 
 /// The result of judging a design.
 #[derive(Clone, Debug)]
-pub struct Ruling {
+pub struct Judgment {
     /// One sentence on why the design fails, or `None` if it passes.
     pub failure: Option<String>,
     /// The run that failed, or else the last seed's.
@@ -67,8 +67,8 @@ impl Judge {
         (self.passed as f64 + self.simulation.progress()) / self.trials.len() as f64
     }
 
-    /// Runs about `events` more events. Returns the ruling once there is one.
-    pub fn advance(&mut self, events: u32) -> Option<Ruling> {
+    /// Runs about `events` more events. Returns the judgment once there is one.
+    pub fn advance(&mut self, events: u32) -> Option<Judgment> {
         let report = self.simulation.advance(events)?;
         let failure =
             describe_failure(&report).map(|it| format!("{} {it}.", self.trials[self.passed].setting));
@@ -77,7 +77,7 @@ impl Judge {
                 (self.passed, self.simulation) = (self.passed + 1, next.start());
                 None
             }
-            _ => Some(Ruling { failure, report }),
+            _ => Some(Judgment { failure, report }),
         }
     }
 }

@@ -19,7 +19,7 @@ fn design(problem: &Problem, changes: &[impl AsRef<str>]) -> System {
 fn failure(slug: &str, changes: &[&str]) -> String {
     let problem = Problem::find(slug).unwrap();
     match problem.judge(&design(&problem, changes)) {
-        Ok(ruling) => ruling.failure.unwrap_or_else(|| panic!("{changes:?} passes\n{}", ruling.report)),
+        Ok(judgment) => judgment.failure.unwrap_or_else(|| panic!("{changes:?} passes\n{}", judgment.report)),
         Err(error) => error.to_string(),
     }
 }
@@ -30,10 +30,10 @@ fn every_problem_has_two_solutions_and_one_has_the_fewest_machines() {
         serde_saphyr::from_str(include_str!("solutions.yaml")).unwrap();
     for problem in Problem::all() {
         let machines = |Solution { idea, changes }: &Solution| {
-            let ruling = problem.judge(&design(&problem, changes)).unwrap();
-            assert_eq!(ruling.failure, None, "{}: {idea}\n{}", problem.slug, ruling.report);
-            assert!(ruling.report.events < 100_000, "{}: {idea} is near the judge's limit", problem.slug);
-            ruling.report.machines
+            let judgment = problem.judge(&design(&problem, changes)).unwrap();
+            assert_eq!(judgment.failure, None, "{}: {idea}\n{}", problem.slug, judgment.report);
+            assert!(judgment.report.events < 100_000, "{}: {idea} is near the judge's limit", problem.slug);
+            judgment.report.machines
         };
         let solutions = &all[problem.slug];
         assert!(solutions.len() >= 2, "{}", problem.slug);

@@ -11,7 +11,7 @@ use super::job::Job;
 use super::{Page, Visit, alert, invalid_document};
 use crate::platform::draft::{SavedWork, WorkKey};
 use crate::platform::location::query_parameter;
-use crate::platform::worker::{Judgment, SimulateRequest, SimulateResponse};
+use crate::platform::worker::{JudgmentSummary, SimulateRequest, SimulateResponse};
 use crate::ui::widgets::{focus_on, reveal};
 use crate::ui::*;
 
@@ -23,7 +23,7 @@ pub const TAB: &str = "problem";
 pub struct Attempt {
     job: Job,
     /// The file that was last checked, with its judgment or a sentence on why it has none.
-    checked: RwSignal<Option<(String, Result<Judgment, String>)>>,
+    checked: RwSignal<Option<(String, Result<JudgmentSummary, String>)>>,
     /// The number of machines in the learner's smallest passing design.
     best: RwSignal<Option<usize>>,
 }
@@ -51,7 +51,7 @@ impl Attempt {
                 SimulateResponse::Failed(reason) => Err(tr!("The design can’t be checked: {reason}.")),
                 _ => return,
             };
-            if let Ok(Judgment { failure: None, machines, .. }) = result {
+            if let Ok(JudgmentSummary { failure: None, machines, .. }) = result {
                 page.draft.update(|work| {
                     if best_machines(work).is_none_or(|best| machines <= best) {
                         work.passed = Some(design.clone());
@@ -65,7 +65,7 @@ impl Attempt {
     }
 
     /// Returns the result of the last check, unless the design has changed since. Reactive.
-    fn result(self, page: Page) -> Option<Result<Judgment, String>> {
+    fn result(self, page: Page) -> Option<Result<JudgmentSummary, String>> {
         self.checked
             .get()
             .filter(|(design, _)| page.text.with(|text| text == design))
@@ -249,8 +249,8 @@ fn record(problem: &Problem, machines: usize) -> String {
     }
 }
 
-fn verdict(page: Page, problem: &Problem, judgment: Judgment) -> View {
-    let Judgment { failure, seed, machines, findings, .. } = judgment;
+fn verdict(page: Page, problem: &Problem, judgment: JudgmentSummary) -> View {
+    let JudgmentSummary { failure, seed, machines, findings, .. } = judgment;
     let Some(failure) = failure else {
         let next = Problem::all().skip_while(|other| other.slug != problem.slug).nth(1);
         let (url, label) = match (assignment_url(), next) {

@@ -47,11 +47,11 @@ struct Style {
     /// The rate at which late messages arrive between hops.
     late_rate: u32,
     /// The rate at which a hop delivers only some of its messages, or changes their order.
-    disorder_rate: u32,
+    reorder_rate: u32,
     /// The rate at which a message arrives twice in a row.
     repeat_rate: u32,
     /// The rate at which a node restarts if it has spoken before its write is durable.
-    ambush_rate: u32,
+    unsynced_restart_rate: u32,
     /// Whether a copy of each message stays in flight.
     leaves_copies: bool,
 }
@@ -80,7 +80,7 @@ impl<'a, 'b> Round<'a, 'b> {
 
     /// Restarts the group if the stage has crashes, and then lets it serve one request undisturbed. That exposes
     /// anything that it should know but doesn't.
-    pub fn play_calmly(mut self) {
+    pub fn play_undisturbed(mut self) {
         self.group.clone().into_iter().for_each(|node| self.restart(node));
         self.take_over();
         self.exchange(ALL_HOPS);
@@ -94,9 +94,9 @@ impl<'a, 'b> Round<'a, 'b> {
         let duplicates = faults.contains(&FailureMode::Duplicate);
         self.style = Style {
             late_rate: dice.one_of([0, 0, 0, 15, 40]),
-            disorder_rate: dice.one_of([0, 0, 30]),
+            reorder_rate: dice.one_of([0, 0, 30]),
             repeat_rate: if duplicates { dice.one_of([0, 0, 0, 0, 60]) } else { 0 },
-            ambush_rate: dice.one_of([0, 50]),
+            unsynced_restart_rate: dice.one_of([0, 50]),
             leaves_copies: leaves_copies && duplicates,
         };
         let restart_rate = dice.one_of([0, 0, 60]);
@@ -108,7 +108,7 @@ impl<'a, 'b> Round<'a, 'b> {
         if self.adversary.plan.has_campaigns() {
             self.campaign_and_write();
         } else {
-            self.prod();
+            self.trigger_ballot();
         }
         if self.chance(15) {
             self.deliver_late();
@@ -151,7 +151,7 @@ impl<'a, 'b> Round<'a, 'b> {
     }
 
     /// Plays a round in which any request or timeout may make the leader start a new ballot.
-    fn prod(&mut self) {
+    fn trigger_ballot(&mut self) {
         if self.chance(30) && self.resume() {
             return;
         }
@@ -177,7 +177,7 @@ impl<'a, 'b> Round<'a, 'b> {
     /// Continues one of the leader's earlier rounds where it was cut off. Returns `false` if there's none.
     fn resume(&mut self) -> bool {
         let execution = &self.adversary.execution;
-        let unheard = execution.messages.iter().filter(|it| !it.is_copy && !it.is_doomed);
+        let unheard = execution.messages.iter().filter(|it| !it.is_copy && !it.is_on_cut_link);
         let involved = unheard.filter(|it| it.key.from == self.leader || it.key.to == self.leader);
         self.queue = involved.map(|message| message.key).collect();
         let (is_resumed, hops) =
@@ -232,7 +232,7 @@ impl<'a, 'b> Round<'a, 'b> {
             }
             let mut keys = std::mem::take(&mut self.queue);
             keys.retain(|key| self.group.contains(&key.from) && self.group.contains(&key.to));
-            if keys.len() > 1 && self.chance(self.style.disorder_rate) {
+            if keys.len() > 1 && self.chance(self.style.reorder_rate) {
                 self.adversary.dice.0.shuffle(&mut keys);
                 keys.truncate(self.adversary.dice.0.between(1, keys.len() as u64) as usize);
             }
@@ -246,7 +246,7 @@ impl<'a, 'b> Round<'a, 'b> {
         let to = if dice.chance(40) { Some(self.leader) } else { dice.pick(&self.group) };
         // The round's own messages count too, once it has passed them by.
         let is_late = |id, key: &MessageKey| id <= self.last_old_id || !self.queue.contains(key);
-        let messages = execution.messages.iter().filter(|it| !it.is_doomed && Some(it.key.to) == to);
+        let messages = execution.messages.iter().filter(|it| !it.is_on_cut_link && Some(it.key.to) == to);
         let mut keys: Vec<MessageKey> =
             messages.filter(|it| is_late(it.id, &it.key)).map(|it| it.key).collect();
         if dice.chance(30) {
@@ -335,15 +335,17 @@ impl<'a, 'b> Round<'a, 'b> {
         let execution = &self.adversary.execution;
         let has_spoken = execution.last_id > last_id || execution.last_speaker == Some(node);
         let is_exposed = has_spoken && execution.writes.iter().any(|(_, writer)| *writer == node);
-        if is_exposed && self.chance(self.style.ambush_rate) {
+        if is_exposed && self.chance(self.style.unsynced_restart_rate) {
             self.restart(node);
         }
         let execution = &mut *self.adversary.execution;
         while let Some(&(_, writer)) = execution.writes.first().filter(|_| !execution.is_over()) {
             execution.apply_all([Action::Sync(writer)]);
         }
-        let sent =
-            execution.messages.iter().filter(|it| it.id > last_id && it.key.from == node && !it.is_doomed);
+        let sent = execution
+            .messages
+            .iter()
+            .filter(|it| it.id > last_id && it.key.from == node && !it.is_on_cut_link);
         self.queue.extend(sent.map(|message| message.key));
         self.is_over = self.observer.observe(execution, node, is_late);
     }

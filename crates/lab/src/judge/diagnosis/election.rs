@@ -83,7 +83,7 @@ fn second_vote(history: &History, call: &Call) -> Option<Cause> {
 }
 
 /// Returns the term that `call` wins, and the message with which the new leader announces that.
-fn victory<'a>(history: &History, call: &'a Call) -> Option<(Round, &'a Message)> {
+fn election_won<'a>(history: &History, call: &'a Call) -> Option<(Round, &'a Message)> {
     let (_, message) = call.sends().filter(|(_, message)| history.phase_of(message) >= 2).nth(1)?;
     let has_events = history.calls.iter().any(|it| it.results("leader").next().is_some());
     let wins =
@@ -93,8 +93,9 @@ fn victory<'a>(history: &History, call: &'a Call) -> Option<(Round, &'a Message)
 
 /// Checks that a term has one leader, which catches second votes that no field records.
 fn second_leader(history: &History, call: &Call) -> Option<Cause> {
-    let (term, _) = victory(history, call)?;
-    let is_rival = |it: &&Call| it.node != call.node && victory(history, it).is_some_and(|won| won.0 == term);
+    let (term, _) = election_won(history, call)?;
+    let is_rival =
+        |it: &&Call| it.node != call.node && election_won(history, it).is_some_and(|won| won.0 == term);
     let rival = history.calls[..call.index].iter().find(is_rival)?;
     let (node, other) = (call.name(), rival.name());
     let detail = tr!(
@@ -120,7 +121,7 @@ fn second_leader(history: &History, call: &Call) -> Option<Cause> {
 
 /// Checks that a leader steps down, by never sending a leader's message in a term that it hasn't won.
 pub(super) fn lingering_leader(history: &History, call: &Call) -> Option<Cause> {
-    let (won, (old, first)) = history.up_to(call).find_map(|it| Some((it, victory(history, it)?)))?;
+    let (won, (old, first)) = history.up_to(call).find_map(|it| Some((it, election_won(history, it)?)))?;
     let (_, message) = call.sends().find(|(_, message)| message.kind == first.kind)?;
     let new = history.round_in(&message.body).filter(|new| *new > old)?;
     let since = history.up_to(call).take_while(|it| it.index > won.index);
@@ -169,7 +170,7 @@ pub(super) fn lost_campaign(history: &History, request: &Call) -> Option<Cause> 
     let is_campaign = |it: &&Call| it.kind == EventKind::Invoked && it.handler() == "campaign";
     let campaign = history.up_to(request).find(is_campaign)?;
     let since = || history.calls[campaign.index..request.index].iter();
-    if since().any(|it| victory(history, it).is_some()) {
+    if since().any(|it| election_won(history, it).is_some()) {
         return None;
     }
     let (candidate, step) = (campaign.name(), request.step);

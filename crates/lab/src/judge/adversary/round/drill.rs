@@ -38,13 +38,13 @@ pub(in crate::judge) enum Step {
     /// The leader starts a ballot, and gets a second try if the first is refused.
     Decide,
     /// From now on, a node restarts if it speaks before its write is durable.
-    Ambush,
+    RestartUnsynced,
     /// The group restarts.
     Restart,
     /// The leader times out, and is cut off after this many hops.
-    Prod(u32),
+    TimeOut(u32),
     /// The leader starts a ballot, and stays with the group until all its timers have fired.
-    Reign,
+    Lead,
     /// The group crashes, and the messages in flight are lost.
     Crash,
     /// The run settles, which checks liveness.
@@ -115,23 +115,23 @@ fn ballots(plan: &Plan) -> Vec<Vec<Phase>> {
 /// Nodes lead one after another, and learn that they're deposed from a request, from a reply or not at all. Then
 /// each minority in turn crashes, and the rest have to recover.
 fn succession(plan: &Plan) -> Vec<Phase> {
-    use Step::{Prod, Reign};
-    let ask = |leader, other| pair(plan, leader, other, &[Prod(2)]);
+    use Step::{Lead, TimeOut};
+    let ask = |leader, other| pair(plan, leader, other, &[TimeOut(2)]);
     vec![
-        vec![vec![all(plan, 0, &[Reign])]],
-        vec![vec![pair(plan, 1, 2, &[Reign])], vec![all(plan, 1, &[Reign])]],
+        vec![vec![all(plan, 0, &[Lead])]],
+        vec![vec![pair(plan, 1, 2, &[Lead])], vec![all(plan, 1, &[Lead])]],
         vec![
-            vec![all(plan, 2, &[Prod(0)])],
-            vec![all(plan, 2, &[Prod(1)])],
-            vec![all(plan, 2, &[Prod(2)])],
-            vec![pair(plan, 2, 1, &[Reign])],
-            vec![all(plan, 2, &[Reign])],
+            vec![all(plan, 2, &[TimeOut(0)])],
+            vec![all(plan, 2, &[TimeOut(1)])],
+            vec![all(plan, 2, &[TimeOut(2)])],
+            vec![pair(plan, 2, 1, &[Lead])],
+            vec![all(plan, 2, &[Lead])],
         ],
         vec![
             vec![],
             vec![ask(0, 2), ask(1, 2)],
-            vec![all(plan, 0, &[Prod(0)]), ask(1, 0), ask(2, 0)],
-            vec![all(plan, 0, &[Prod(1)])],
+            vec![all(plan, 0, &[TimeOut(0)]), ask(1, 0), ask(2, 0)],
+            vec![all(plan, 0, &[TimeOut(1)])],
         ],
         outages(plan),
     ]
@@ -140,7 +140,7 @@ fn succession(plan: &Plan) -> Vec<Phase> {
 /// Node 0 takes values that nobody else gets, node 1 takes over and takes others, and then one log replaces the other.
 /// A restart afterward shows whether the disks have kept up.
 fn divergence(plan: &Plan) -> Vec<Vec<Phase>> {
-    use Step::{Ambush, Announce, Elect, Leak, Repair, Restart, Settle, Share, Write};
+    use Step::{Announce, Elect, Leak, Repair, Restart, RestartUnsynced, Settle, Share, Write};
     let audit = |leader, voter| pair(plan, leader, voter, &[Restart, Elect, Write(1), Repair]);
     let prefix = |common: &u32| vec![all(plan, 0, &[Elect, Share(*common), Repair])];
     let prefixes = |lengths: &[u32]| Phase::from_iter(lengths.iter().map(prefix));
@@ -155,9 +155,9 @@ fn divergence(plan: &Plan) -> Vec<Vec<Phase>> {
         vec![pair(plan, 2, 0, &[Elect, Write(1), Repair]), audit(1, 0)],
     ];
     // The new values are on one node. Either they replace the old ones, or the old ones are spread first.
-    let hoard = |(stale, fresh)| diverge(stale, all(plan, 1, &[Elect, Write(fresh)]));
+    let write_alone = |(stale, fresh)| diverge(stale, all(plan, 1, &[Elect, Write(fresh)]));
     let overwrite = vec![
-        vec![pair(plan, 1, 0, &[Ambush, Repair]), audit(2, 0)],
+        vec![pair(plan, 1, 0, &[RestartUnsynced, Repair]), audit(2, 0)],
         vec![pair(plan, 1, 0, &[Elect, Write(1), Repair]), audit(0, 2)],
         vec![pair(plan, 0, 2, &[Elect, Write(1), Announce]), audit(1, 2)],
     ];
@@ -167,16 +167,16 @@ fn divergence(plan: &Plan) -> Vec<Vec<Phase>> {
     endings.push(vec![all(plan, 0, &[Settle]), audit(0, 2)]);
     // Short logs come first, because their failures are easier to read.
     vec![
-        vec![prefixes(&[0]), [(1, 1), (2, 1), (2, 2), (1, 2)].map(hoard).into(), overwrite.clone()],
+        vec![prefixes(&[0]), [(1, 1), (2, 1), (2, 2), (1, 2)].map(write_alone).into(), overwrite.clone()],
         vec![prefixes(&[0, 4]), [(1, 1), (1, 2), (3, 2)].map(outvote).into(), catch_up.clone()],
         vec![prefixes(&[2]), vec![outvote((2, 2))], endings],
         vec![prefixes(&[8, MANY]), [(1, 1), (3, 2)].map(outvote).into(), catch_up.clone()],
-        vec![prefixes(&[0]), [(MANY, 1), (1, MANY)].map(hoard).into(), overwrite.clone()],
-        vec![prefixes(&[0]), vec![hoard((MANY, 1))], [1, 6, MANY / 2 + 1].map(leak).into()],
+        vec![prefixes(&[0]), [(MANY, 1), (1, MANY)].map(write_alone).into(), overwrite.clone()],
+        vec![prefixes(&[0]), vec![write_alone((MANY, 1))], [1, 6, MANY / 2 + 1].map(leak).into()],
         vec![prefixes(&[0]), vec![outvote((2, MANY))], catch_up.clone()],
-        vec![vec![bare_prefix], vec![hoard((1, 1))], overwrite.clone()],
+        vec![vec![bare_prefix], vec![write_alone((1, 1))], overwrite.clone()],
         vec![prefixes(&[0]), [(MANY, 2), (MANY, MANY)].map(outvote).into(), catch_up],
-        vec![prefixes(&[0]), vec![hoard((MANY, MANY))], overwrite],
+        vec![prefixes(&[0]), vec![write_alone((MANY, MANY))], overwrite],
     ]
 }
 
@@ -241,13 +241,13 @@ impl Round<'_, '_> {
                     _ = self.time_out() || self.write();
                     self.finish_work();
                 }
-                Step::Ambush => self.style.ambush_rate = 100,
+                Step::RestartUnsynced => self.style.unsynced_restart_rate = 100,
                 Step::Restart => self.group.clone().into_iter().for_each(|node| self.restart(node)),
-                Step::Prod(hops) => {
+                Step::TimeOut(hops) => {
                     self.time_out();
                     self.exchange(hops);
                 }
-                Step::Reign => self.reign(),
+                Step::Lead => self.keep_leading(),
                 Step::Crash => self.crash(),
                 Step::Settle => settle(self.adversary.execution, self.adversary.plan),
             }
@@ -263,7 +263,7 @@ impl Round<'_, '_> {
         }
     }
 
-    fn reign(&mut self) {
+    fn keep_leading(&mut self) {
         self.time_out();
         self.exchange(ALL_HOPS);
         // A timer that is left over from the election would hide that nothing sets it again.

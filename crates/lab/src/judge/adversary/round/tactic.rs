@@ -10,16 +10,16 @@ use crate::judge::execution::Message;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::judge) enum Tactic {
     /// The leader is elected, is cut off at once, and takes this many values.
-    Hoard(u32),
+    WriteAlone(u32),
     /// The leader is elected and shares what it has with the group, but gets no new value.
     Spread,
     /// The leader is elected, takes a value that nobody else gets, and hears every reply that isn't about it.
-    Mislead,
+    UnrelatedReplies,
     /// The leader is elected and takes a burst of values, which are acknowledged one message at a time.
     Trickle,
     /// The group commits a value, and then earlier leaders carry on where they were cut off. Beforehand, it gets a
     /// chance to forget its votes: it either restarts or hears once more from the last leader.
-    Usurp { after_restart: bool },
+    StaleLeaders { after_restart: bool },
     /// The leader starts a ballot, and is cut off after this many hops.
     Stall(u32),
     /// The leader starts a ballot, whose second phase reaches only the group's node at this position.
@@ -42,9 +42,9 @@ impl Round<'_, '_> {
         }
         let (leader, everyone) = (self.leader, self.adversary.plan.nodes.clone());
         match tactic {
-            Tactic::Hoard(count) => self.write_many(count),
+            Tactic::WriteAlone(count) => self.write_many(count),
             Tactic::Spread => self.finish_work(),
-            Tactic::Mislead => {
+            Tactic::UnrelatedReplies => {
                 if self.queue.is_empty() {
                     self.time_out();
                 }
@@ -62,7 +62,7 @@ impl Round<'_, '_> {
                     self.exchange(2);
                 }
             }
-            Tactic::Usurp { .. } => {
+            Tactic::StaleLeaders { .. } => {
                 self.write();
                 self.finish_work();
                 self.release(everyone);
@@ -100,15 +100,17 @@ impl Round<'_, '_> {
     fn open(&mut self, tactic: Tactic) -> bool {
         let (leader, group) = (self.leader, self.group.clone());
         match tactic {
-            Tactic::Hoard(_) | Tactic::Spread | Tactic::Mislead | Tactic::Trickle => self.take_over(),
-            Tactic::Usurp { after_restart: false } => {
+            Tactic::WriteAlone(_) | Tactic::Spread | Tactic::UnrelatedReplies | Tactic::Trickle => {
+                self.take_over()
+            }
+            Tactic::StaleLeaders { after_restart: false } => {
                 for voter in &group[1..] {
                     let unheard = self.adversary.messages(|it| !it.is_copy && it.key.to == *voter);
                     unheard.first().into_iter().for_each(|key| self.deliver(*key, true));
                 }
                 self.take_over()
             }
-            Tactic::Usurp { after_restart: true } => {
+            Tactic::StaleLeaders { after_restart: true } => {
                 group.into_iter().for_each(|node| self.restart(node));
                 self.take_over()
             }
