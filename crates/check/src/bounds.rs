@@ -50,8 +50,6 @@ impl Bounds {
         let limits = self.limits;
         parts.extend(limits.in_flight.map(|max| tr!("at most {max} messages in flight")));
         parts.extend(limits.queued_inputs.map(|max| tr!("at most {max} queued inputs per node")));
-        parts.extend(limits.pending_writes.map(|max| tr!("at most {max} pending disk writes per node")));
-        parts.extend(limits.memory.map(|max| tr!("at most {max} bytes of state per node")));
         if self.request_interval > Duration::ZERO && !self.requests.is_empty() {
             parts.push(tr!("{interval} before each request", interval = self.request_interval));
         }

@@ -50,7 +50,7 @@ impl Counterexample {
     /// Returns `true` if `world` exhibits this counterexample's violation.
     pub(crate) fn is_reproduced_in(&self, world: &dyn AnyWorld) -> bool {
         match self.property.as_str() {
-            Limits::PROPERTY if !self.limits.is_empty() => self.limits.violation(world).is_some(),
+            Limits::PROPERTY if !self.limits.is_empty() => self.limits.are_exceeded(world),
             property => world.violation(Some(property)).is_some(),
         }
     }

@@ -174,7 +174,7 @@ impl TransitionSystem {
         let limits = &self.bounds.limits;
         let limit_violation = || {
             let is_selected = property.is_none_or(|property| property == Limits::PROPERTY);
-            (is_selected && limits.violation(world).is_some()).then_some(Limits::PROPERTY)
+            (is_selected && limits.are_exceeded(world)).then_some(Limits::PROPERTY)
         };
         world.violation(property).or_else(|| if limits.is_empty() { None } else { limit_violation() })
     }

@@ -1,10 +1,10 @@
 //! Tests resource limits, both on a recorded run and during a search.
 
-use faultline_check::limits::{Limits, Resource};
+use faultline_check::limits::Limits;
 use faultline_check::{Bounds, Search, SearchOutcome, shrink};
 use faultline_protocols::lease_lock::LeaseLock;
 use faultline_protocols::raft::Raft;
-use faultline_sim::{Action, AnyWorld, Scenario, Timeline, World};
+use faultline_sim::{Action, Scenario, Timeline, World};
 
 use crate::support;
 use support::{expect_safe, world};
@@ -14,53 +14,24 @@ fn in_flight(max: u32) -> Limits {
 }
 
 #[test]
-fn first_violation_matches_linear_scan() {
+fn limits_agree_with_the_load() {
     let world = World::<Raft>::with(5, 7, &[]);
     let mut timeline = Timeline::new(Scenario::default(), Box::new(world));
     let s2 = timeline.world().cast().find("S2").unwrap();
-    let mut loads = vec![timeline.world().load()];
     for step in 0..400 {
         if step == 100 {
             timeline.act(Action::Pause(s2)).unwrap();
-            loads.push(timeline.world().load());
         }
         timeline.step().unwrap();
-        loads.push(timeline.world().load());
+        let (world, load) = (timeline.world(), timeline.world().load());
+        for max in [0, 3, 4, 5, 8, 1_000] {
+            assert_eq!(in_flight(max).are_exceeded(world), load.in_flight > max, "{max} in flight");
+            // Only S2 is paused, so no other node has queued inputs.
+            let queue_limit = Limits { queued_inputs: Some(max), ..Limits::default() };
+            assert_eq!(queue_limit.are_exceeded(world), load.queued_inputs > max, "{max} queued");
+        }
     }
-    let first_event = |exceeds: &dyn Fn(&faultline_sim::Load) -> bool| {
-        loads.iter().position(exceeds).map(|event| event as u32)
-    };
-    for max in [0, 3, 4, 5, 8, 1_000] {
-        let actual = in_flight(max).first_violation(&timeline).map(|(event, _)| event);
-        assert_eq!(actual, first_event(&|load| load.in_flight > max), "{max} in flight");
-        // Only S2 is paused, so no other node has queued inputs.
-        let queue_limit = Limits { queued_inputs: Some(max), ..Limits::default() };
-        let actual = queue_limit.first_violation(&timeline);
-        assert_eq!(
-            actual.map(|(event, _)| event),
-            first_event(&|load| load.queued_inputs > max),
-            "{max} waiting"
-        );
-        assert!(
-            actual.is_none_or(|(_, violation)| violation.resource == Resource::QueuedInputs(s2)
-                && violation.amount == max + 1)
-        );
-    }
-    assert!(loads.iter().any(|load| load.queued_inputs > 8), "the paused node should build up a queue");
-    let (_, violation) = in_flight(0).first_violation(&timeline).expect("the run should send messages");
-    let description = violation.describe("");
-    assert!(description.ends_with("in flight, but the limit is 0"), "{description}");
-}
-
-#[test]
-fn memory_limit_applies_to_largest_node() {
-    let raft = world::<Raft>(3, &[]);
-    let sizes: Vec<u32> =
-        raft.cast().iter().map(|(node, _)| raft.node_state(node).unwrap().encoded_len()).collect();
-    let largest = *sizes.iter().max().unwrap();
-    let memory = |max| Limits { memory: Some(max), ..Limits::default() };
-    assert_eq!(memory(largest).violation(&raft), None);
-    assert_eq!(memory(largest - 1).violation(&raft).map(|violation| violation.amount), Some(largest));
+    assert!(timeline.world().load().queued_inputs > 8, "the paused node should build up a queue");
 }
 
 #[test]

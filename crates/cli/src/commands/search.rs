@@ -235,7 +235,7 @@ fn build_bounds(args: &Args, world: &dyn AnyWorld) -> Result<Bounds> {
         requests,
         clocks: args.clocks,
         symmetry: !args.no_symmetry,
-        limits: Limits { in_flight: args.max_in_flight, queued_inputs: args.max_queued, ..Limits::default() },
+        limits: Limits { in_flight: args.max_in_flight, queued_inputs: args.max_queued },
         request_interval: Duration::ZERO,
         depth: args.depth,
         states: args.max_states,
