@@ -180,15 +180,6 @@ impl Assignment {
         Ok(Assignment { title: title.to_owned(), items, options })
     }
 
-    /// Gives each student only `draw` of the items, or all of them if it's `None`.
-    ///
-    /// # Errors
-    ///
-    /// Fails if `draw` is zero or exceeds the number of items.
-    pub fn with_draw(self, draw: Option<usize>) -> Result<Assignment, AssignmentError> {
-        Assignment::with_options(&self.title, self.items, Options { draw, ..self.options })
-    }
-
     /// Returns the title that students see.
     pub fn title(&self) -> &str {
         &self.title

@@ -476,7 +476,8 @@ fn names_match_without_their_punctuation_unless_that_is_ambiguous() {
 const POOL: [&str; 6] = ["lab/a", "lab/b", "lab/c", "lab/d", "lab/e", "lab/f"];
 
 fn pool(title: &str, items: &[&str], draw: usize) -> Assignment {
-    assignment(title, items).with_draw(Some(draw)).unwrap()
+    let options = Options { draw: Some(draw), ..Options::default() };
+    Assignment::with_options(title, items.iter().copied().map(item).collect(), options).unwrap()
 }
 
 fn drawn(assignment: &Assignment, student: &str) -> Vec<String> {
