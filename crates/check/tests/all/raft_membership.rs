@@ -5,7 +5,7 @@ use faultline_protocols::raft::Raft;
 use faultline_sim::{Action, AnyWorld, World};
 
 use crate::support;
-use support::{expect_safe, expect_violation, requests, world};
+use support::{deliver_all, expect_safe, expect_violation, requests, world};
 
 const BUGGY: [(&str, &str); 3] = [("clients", "0"), ("members", "4"), ("change-after-commit", "off")];
 const FIXED: [(&str, &str); 3] = [("clients", "0"), ("members", "4"), ("no-op", "on")];
@@ -14,12 +14,6 @@ fn start_election(world: &mut World<Raft>, server: usize) {
     let node = &world.view().nodes[server];
     let timer = node.timers.iter().find(|timer| timer.kind == "election").unwrap();
     world.apply(&Action::Fire(node.node, timer.id)).unwrap();
-}
-
-fn deliver_all(world: &mut World<Raft>) {
-    while let Some(message) = world.view().in_flight.first() {
-        world.apply(&Action::Deliver(message.msg_id)).unwrap();
-    }
 }
 
 /// S1 leads term 1 and removes S4 without replicating the change. S2 then wins term 2.

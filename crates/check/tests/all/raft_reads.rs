@@ -5,16 +5,10 @@ use faultline_protocols::raft::Raft;
 use faultline_sim::{Action, AnyWorld, World};
 
 use crate::support;
-use support::{expect_safe, expect_violation, requests, world};
+use support::{deliver_all, expect_safe, expect_violation, requests, world};
 
 const UNCONFIRMED: [(&str, &str); 3] = [("clients", "0"), ("reads", "leader"), ("confirm-leadership", "off")];
 const CONFIRMED: [(&str, &str); 2] = [("clients", "0"), ("reads", "leader")];
-
-fn deliver_all(world: &mut World<Raft>) {
-    while let Some(message) = world.view().in_flight.first() {
-        world.apply(&Action::Deliver(message.msg_id)).unwrap();
-    }
-}
 
 /// Creates three servers with S1 as the leader of term 1 and no messages in flight.
 fn led_by_s1(knobs: &[(&str, &str)]) -> World<Raft> {

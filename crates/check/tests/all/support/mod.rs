@@ -4,7 +4,7 @@ use std::any::Any;
 
 use faultline_check::{Bounds, Counterexample, Request, Search, SearchOutcome};
 use faultline_model::ProtocolDisplay;
-use faultline_sim::{AnyWorld, Scenario, Script, Timeline, World};
+use faultline_sim::{Action, AnyWorld, Scenario, Script, Timeline, World};
 
 /// Creates a world with `nodes` servers and the given knob settings.
 pub fn world<P: ProtocolDisplay>(nodes: usize, knobs: &[(&str, &str)]) -> World<P> {
@@ -63,4 +63,11 @@ pub fn expect_safe<P: ProtocolDisplay>(world: &World<P>, property: Option<&str>,
     assert!(states > 1, "nothing can happen within {:?}", search.bounds());
     println!("{property:?}: {:?}", search.progress());
     states
+}
+
+/// Delivers messages until none are in flight.
+pub fn deliver_all(world: &mut dyn AnyWorld) {
+    while let Some(message) = world.view().in_flight.first() {
+        world.apply(&Action::Deliver(message.msg_id)).unwrap();
+    }
 }
