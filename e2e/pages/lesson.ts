@@ -27,7 +27,7 @@ export interface Step {
   prediction?: { options: Option[] };
   matching?: object;
   /** A choice if `buttons` is set, and otherwise a slider. `none` labels the answer that no value works, and `says` has the feedback on wrong values. */
-  dial?: { label: string; values: { knob: string }[]; buttons?: boolean; repairs?: object; none?: string; says?: { knob: string; value: string }[] };
+  dial?: { label: string; values: { label: string }[]; buttons?: boolean; repairs?: object; none?: string; says?: { label: string; text: string }[] };
   task?: object;
   playground?: object;
   goals?: Goal[];

@@ -243,8 +243,8 @@ export class Player {
     if (step.playground) return this.primaryButton.isVisible();
     await this.answerCorrectly(step);
     if (step.dial?.buttons) {
-      const fails = (label: string) => step.dial!.says?.some(({ knob }) => knob === label);
-      const options = step.dial.none ? [step.dial.none] : step.dial.values.map((value) => value.knob).filter((label) => !fails(label));
+      const fails = (label: string) => step.dial!.says?.some((feedback) => feedback.label === label);
+      const options = step.dial.none ? [step.dial.none] : step.dial.values.map((value) => value.label).filter((label) => !fails(label));
       while (options.length > 0 && (await phase()) === 'turn') {
         await this.option(options.pop()!).click();
         await this.finishRun();

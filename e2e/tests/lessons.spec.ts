@@ -81,8 +81,8 @@ test('a failed choice stays beside the one that works', { tag: ['@core', '@deskt
   const { steps } = await player.fetchLesson('last-writer-wins');
   const index = steps.findIndex((step) => step.dial?.buttons && !step.dial.repairs);
   const { values, says } = steps[index].dial!;
-  const options = values.map((value) => value.knob);
-  const [failing, fix] = [says![0].knob, options.find((label) => says!.every(({ knob }) => knob !== label))!];
+  const options = values.map((value) => value.label);
+  const [failing, fix] = [says![0].label, options.find((label) => says!.every((feedback) => feedback.label !== label))!];
   const previous = player.stage.locator('.previous');
   await player.openLesson('last-writer-wins', `?step=${index + 1}`);
   await player.option(failing).click();

@@ -35,7 +35,7 @@ test('the chart shows two series side by side', async ({ page, player }) => {
     playground: undefined,
     goals: undefined,
     stage: { settings: { set }, before: 'run 3000s', script: 'run 60s' },
-    chart: { title: 'Requests', of: 'response time', shows: 'little', names: ['Rate × latency'], also: [{ knob: 'Counted', value: 'requests' }] },
+    chart: { title: 'Requests', of: 'response time', shows: 'little', names: ['Rate × latency'], also: [{ label: 'Counted', metric: 'requests' }] },
   });
   await player.openLesson('queueing');
   await player.skipToOutcome();

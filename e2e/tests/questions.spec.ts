@@ -46,12 +46,12 @@ test('no option of a choice moves when the next one is tried', { tag: ['@desktop
   const { dial } = steps[index];
   await player.openLesson('overload', `?step=${index + 1}`);
   const group = player.lesson.getByRole('group');
-  for (const { knob, value } of dial!.says!) {
+  for (const { label, text } of dial!.says!) {
     const before = await boxes(group);
-    await player.option(knob).click();
+    await player.option(label).click();
     expect(await boxes(group)).toEqual(before);
     await player.finishRun();
-    await expectAttached(player.option(knob), value);
+    await expectAttached(player.option(label), text);
   }
   const before = await boxes(group);
   await group.locator('.answer:not(.wrong)').click();

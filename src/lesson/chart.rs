@@ -173,7 +173,7 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl
     let us_per_screen_second = content.per_second.map_or(1e6, |duration| duration.0 as f64);
     let scrolling_s = if content.playground.is_some() { PLAYGROUND_AXIS_S } else { HISTORY_S + MIN_AXIS_S };
     let labels: Vec<String> = match (chart.x_axis, content.dial) {
-        (XAxis::Dial, Some(dial)) => dial.values.into_iter().map(|value| value.knob).collect(),
+        (XAxis::Dial, Some(dial)) => dial.values.into_iter().map(|value| value.label).collect(),
         _ => vec![],
     };
     let redraw = Memo::new(move |_| {
@@ -219,9 +219,9 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl
             })
             .unwrap_or_default();
         for extra in &spec.extra_series {
-            let other = staged_samples(&extra.value);
+            let other = staged_samples(&extra.metric);
             let other = if spec.statistic == Statistic::Little { occupancy(&other, &values) } else { other };
-            series.push(time_series(&spec, &extra.knob, &other, axis));
+            series.push(time_series(&spec, &extra.label, &other, axis));
         }
         series
     });

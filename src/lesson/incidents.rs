@@ -85,7 +85,7 @@ fn variant_buttons(player: LessonPlayer, dial: &Dial) -> View {
             </button>
         }
     };
-    let mut buttons = dial.values.iter().map(|value| value.knob.clone()).enumerate().map(button);
+    let mut buttons = dial.values.iter().map(|value| value.label.clone()).enumerate().map(button);
     let original = buttons.next();
     view! {
         <div class="answers" role="group" aria-label=tr!("The run")>

@@ -70,7 +70,7 @@ fn control(player: LessonPlayer, index: usize, Control { label, values, .. }: Co
     });
     let is_disabled =
         Memo::new(move |_| player.faults_disabled() || player.read(|it| Player::playground(it).is_none()));
-    let names: Vec<String> = values.into_iter().map(|value| value.knob).collect();
+    let names: Vec<String> = values.into_iter().map(|value| value.label).collect();
     if names.len() <= MAX_SEGMENTS {
         let segment = |(position, name): (usize, String)| {
             view! {

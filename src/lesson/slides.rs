@@ -113,7 +113,7 @@ fn describe(beat: &Beat, runner: &LessonRunner) -> String {
         Beat::SkipAhead => tr!("Skip ahead"),
         Beat::Try(value) => {
             let dial = runner.current_step().and_then(|step| step.dial.as_ref()).filter(|dial| !dial.buttons);
-            let name = dial.and_then(|dial| dial.values.get(value)).map(|value| value.knob.clone());
+            let name = dial.and_then(|dial| dial.values.get(value)).map(|value| value.label.clone());
             return tr!("Try {option}", option = name.unwrap_or_else(|| letter(value).to_string()));
         }
         Beat::StartOver => tr!("Reset"),
@@ -238,7 +238,7 @@ fn question(lecture: Lecture, prediction: Prediction) -> View {
 /// Renders a choice. Its options take votes until it's solved, and then each plays its run.
 fn choice(lecture: Lecture, dial: Dial, phase: Memo<Phase>) -> View {
     let (player, count) = (lecture.player, dial.values.len());
-    let mut labels: Vec<String> = dial.values.into_iter().map(|value| value.knob).collect();
+    let mut labels: Vec<String> = dial.values.into_iter().map(|value| value.label).collect();
     labels.extend(Some(dial.no_solution_label).filter(|label| !label.is_empty()));
     let mark = Callback::new(move |index: usize| {
         let (result, is_running) = player.read(|it| (it.dial_result(index), it.dial_value() == Some(index)));

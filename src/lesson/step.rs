@@ -247,7 +247,7 @@ const MAX_TICK_CHARS: usize = 42;
 pub fn DialControl(player: LessonPlayer, dial: Dial, phase: Memo<Phase>) -> impl IntoView {
     let Dial { label, values, second_dial, no_solution_label, buttons, .. } = dial;
     let count = values.len();
-    let labels = StoredValue::new(values.into_iter().map(|value| value.knob).collect::<Vec<_>>());
+    let labels = StoredValue::new(values.into_iter().map(|value| value.label).collect::<Vec<_>>());
     let open = move || phase.get() == Phase::Adjust;
     let none = (!no_solution_label.is_empty()).then(|| {
         view! {

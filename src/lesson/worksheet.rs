@@ -121,7 +121,7 @@ fn question_section(index: usize, step: &Step) -> View {
     });
     let dial_question = dial.as_ref().map(|dial| {
         let none = Some(&dial.no_solution_label).filter(|none| !none.is_empty());
-        let values = dial.values.iter().map(|value| &value.knob).chain(none);
+        let values = dial.values.iter().map(|value| &value.label).chain(none);
         choices(dial.combined_label().into_view(), values.map(|value| value.clone().into_view()))
     });
     let goal_questions =
@@ -195,7 +195,7 @@ fn answer_section(lesson: &Lesson, index: usize, step: &Step) -> View {
 fn dial_solutions(lesson: &Lesson, step: usize, dial: &Dial) -> String {
     let solves = |value: &usize| matches!(runner::prepare_dial(lesson, step, *value), Some(Ok((_, true))));
     let labels = (0..dial.values.len()).filter(solves).filter_map(|value| dial.values.get(value));
-    let labels: Vec<_> = labels.map(|value| value.knob.clone()).collect();
+    let labels: Vec<_> = labels.map(|value| value.label.clone()).collect();
     if labels.is_empty() { dial.no_solution_label.clone() } else { labels.join(", ") }
 }
 

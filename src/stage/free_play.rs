@@ -1,7 +1,7 @@
 //! Handles for a run that no lesson is in charge of, as on the home page and in the code lab.
 
 use faultline_course::moves::{OpenMove, Spent, only_split};
-use faultline_course::{Fault, Rules, Setting};
+use faultline_course::{Fault, Rules, TimerHandle};
 use faultline_model::NodeId;
 use faultline_player::player::Input;
 use faultline_scene::{Gesture, Handle, Key, Overlay, Target};
@@ -36,7 +36,7 @@ impl FreePlay {
         world.collect_timers(&mut timers);
         let kinds = timers.iter().map(|timer| timer.kind).filter(|kind| (self.has_ring)(kind));
         let rules = Rules {
-            timers: kinds.map(|kind| Setting { knob: kind.to_owned(), value: String::new() }).collect(),
+            timers: kinds.map(|kind| TimerHandle { kind: kind.to_owned(), label: String::new() }).collect(),
             budget: FAULTS.map(|fault| (fault, Rules::UNLIMITED)).to_vec(),
             ..Rules::default()
         };

@@ -19,7 +19,7 @@ use faultline_model::Duration;
 use faultline_sim::{Predicate, Scenario};
 use serde::{Deserialize, Serialize};
 
-pub use chart::{Chart, Statistic, XAxis};
+pub use chart::{Chart, ExtraSeries, Statistic, XAxis};
 pub use faultline_scene::{Arrangement, ArrangementError, Casting, NodePosition, Region};
 pub use faultline_sim::Verb;
 pub use goal::{Goal, Mistake};
@@ -29,8 +29,8 @@ pub use panel::{CodeLine, Panel};
 pub use puzzle::{Puzzle, PuzzleEntry, Variant};
 pub use question::{Choice, Prediction, Question, QuestionKind};
 pub use recap::{DefinedTerm, Postmortem, Recap};
-pub use rules::{ClientRequest, Control, Fault, Playground, RepairOutcome, Repairs, Rules};
-pub use scene::{Dial, Note, NoteAnchor, OrderingTask, ScriptedRun, StepPane};
+pub use rules::{ClientRequest, Control, Fault, Playground, RepairOutcome, Repairs, Rules, TimerHandle};
+pub use scene::{Dial, DialFeedback, LabeledValue, Note, NoteAnchor, OrderingTask, ScriptedRun, StepPane};
 pub use source::{Provenance, QuotedNumber, Source};
 
 use crate::Labels;
@@ -134,7 +134,7 @@ pub struct ExperimentSummary {
     pub trials: u32,
 }
 
-/// A knob and its value. Dials and charts also use this type for a label and its value.
+/// A knob and its value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Setting {
     /// The knob's name.

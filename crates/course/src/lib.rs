@@ -29,12 +29,12 @@ pub use faultline_scene::figure_chunk;
 pub use labels::Labels;
 pub use lesson::{
     Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine, Contrast, ContrastSide,
-    Control, DefinedTerm, Dial, ExperimentSummary, Fault, Goal, Lesson, LessonPart, MAX_PAIR_WORDS,
-    MAX_PAIRS, MAX_STEPS, MAX_WORDS, MIN_PAIRS, Matching, Mistake, NodePosition, Note, NoteAnchor,
-    OrderingTask, OutcomeRule, Pair, Panel, Playground, Postmortem, Prediction, Provenance, Puzzle,
-    PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Recap, Region, RepairOutcome, Repairs,
-    Rules, ScriptedRun, Setting, Settings, Source, Stage, Statistic, Step, StepPane, Trial, Variant, Verb,
-    XAxis,
+    Control, DefinedTerm, Dial, DialFeedback, ExperimentSummary, ExtraSeries, Fault, Goal, LabeledValue,
+    Lesson, LessonPart, MAX_PAIR_WORDS, MAX_PAIRS, MAX_STEPS, MAX_WORDS, MIN_PAIRS, Matching, Mistake,
+    NodePosition, Note, NoteAnchor, OrderingTask, OutcomeRule, Pair, Panel, Playground, Postmortem,
+    Prediction, Provenance, Puzzle, PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Recap,
+    Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings, Source, Stage, Statistic, Step,
+    StepPane, TimerHandle, Trial, Variant, Verb, XAxis,
 };
 pub use outline::search::fold_letter;
 pub use outline::{

@@ -159,8 +159,8 @@ impl Rules {
     /// Like [`Rules::timer`], given all of the world's timers.
     fn first_timer(&self, timers: &[PendingTimer], node: NodeId) -> Option<(PendingTimer, &str)> {
         let labeled = |timer: &PendingTimer| {
-            let entry = self.timers.iter().find(|entry| entry.knob.eq_ignore_ascii_case(timer.kind))?;
-            Some((*timer, entry.value.as_str()))
+            let entry = self.timers.iter().find(|entry| entry.kind.eq_ignore_ascii_case(timer.kind))?;
+            Some((*timer, entry.label.as_str()))
         };
         timers.iter().filter(|timer| timer.node == node).filter_map(labeled).min()
     }

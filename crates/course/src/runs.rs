@@ -114,7 +114,7 @@ fn add_dial_runs(lesson: &Lesson, name: &str, step: usize, dial: &Dial, runs: &m
     for (value, scene) in scenes {
         let (settings, before) = lesson.scene_setup(step, &scene);
         let scripts = vec![Cow::from(before.to_owned()), Cow::from(scene.script.clone())];
-        let name = format!("{name}, dial at “{}”", value.knob);
+        let name = format!("{name}, dial at “{}”", value.label);
         runs.push(LessonRun { name, step: Some(step), kind: RunKind::Stage, settings, scripts });
     }
 }

@@ -43,7 +43,7 @@ fn option_lists(lesson: &Lesson) -> Vec<OptionList<'_>> {
         let subject = step_subject(lesson, index);
         lists.extend(step.prediction.as_ref().map(|it| marked(subject.clone(), "predictions", &it.options)));
         if let Some(dial) = step.dial.as_ref().filter(|dial| dial.buttons) {
-            let labels = dial.values.iter().map(|value| value.knob.clone()).collect();
+            let labels = dial.values.iter().map(|value| value.label.clone()).collect();
             lists.push(OptionList { subject, kind: "choices", labels, key: Key::Goal(index) });
         }
     }

@@ -228,7 +228,7 @@ impl<'l> Transcriber<'l> {
         step.repairs().inspect(|repairs| self.add_text(LineKind::Caption, &repairs.job_caption));
         for control in step.playground.iter().flat_map(|playground| &playground.controls) {
             self.add_text(LineKind::Button, &control.label);
-            control.values.iter().for_each(|value| self.add_text(LineKind::Button, &value.knob));
+            control.values.iter().for_each(|value| self.add_text(LineKind::Button, &value.label));
         }
         step.order.iter().for_each(|_| self.add_ordering(index));
         step.goals.iter().enumerate().for_each(|(position, goal)| self.add_goal(position, goal));
@@ -307,7 +307,7 @@ impl<'l> Transcriber<'l> {
         for (index, value) in dial.values.iter().enumerate() {
             let meets_goal = self.run(Path::Dial(index)).is_some_and(|run| run.goal_met);
             self.elapsed_ms += DECISION_MS;
-            self.add_text(if meets_goal { LineKind::Right } else { LineKind::Wrong }, &value.knob);
+            self.add_text(if meets_goal { LineKind::Right } else { LineKind::Wrong }, &value.label);
             self.add_run("The run at this value", Path::Dial(index));
             self.add_text(
                 LineKind::Feedback,

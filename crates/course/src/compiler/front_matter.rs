@@ -151,6 +151,6 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
 
 /// Converts node display names to the corresponding `name-*` settings.
 fn name_settings(names: OrderedMap) -> Vec<Setting> {
-    let setting = |name: Setting| Setting { knob: format!("name-{}", name.knob), value: name.value };
+    let setting = |(node, name)| Setting { knob: format!("name-{node}"), value: name };
     names.0.into_iter().map(setting).collect()
 }

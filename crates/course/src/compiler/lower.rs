@@ -19,8 +19,9 @@ use super::resolve::{Name, Reference};
 use super::{locate, markdown, yaml};
 use crate::Labels;
 use crate::lesson::{
-    Casting, Chart, Choice, Contrast, ContrastSide, Dial, ExperimentSummary, Goal, Mistake, Note, NoteAnchor,
-    Prediction, Question, ScriptedRun, Setting, Settings, Source, Step, Trial, Variant,
+    Casting, Chart, Choice, Contrast, ContrastSide, Dial, DialFeedback, ExperimentSummary, ExtraSeries, Goal,
+    LabeledValue, Mistake, Note, NoteAnchor, Prediction, Question, ScriptedRun, Settings, Source, Step,
+    Trial, Variant,
 };
 use crate::prose::Inline;
 
@@ -319,25 +320,26 @@ impl BlockContext<'_> {
         })
     }
 
-    pub fn dial(&self, mut form: DialForm) -> CompileResult<Dial> {
-        let second_dial = form.second.take().map(|second| {
-            let pair = |a: &Setting, b: &Setting| Setting {
-                knob: format!("{}{}{}", a.knob, Dial::SEPARATOR, b.knob),
+    pub fn dial(&self, form: DialForm) -> CompileResult<Dial> {
+        let (settings, mut values) = (form.settings(), form.values.labeled_values());
+        let second_dial = form.second.map(|second| {
+            let pair = |a: &LabeledValue, b: &LabeledValue| LabeledValue {
+                label: format!("{}{}{}", a.label, Dial::SEPARATOR, b.label),
                 value: format!("{} {}", a.value, b.value),
             };
-            let second_values = &second.values.0;
-            let pairs = form.values.0.iter().flat_map(|a| second_values.iter().map(move |b| pair(a, b)));
-            form.values.0 = pairs.take(MAX_DIAL_VALUES + 1).collect();
+            let second_values = second.values.labeled_values();
+            let pairs = values.iter().flat_map(|a| second_values.iter().map(move |b| pair(a, b)));
+            values = pairs.take(MAX_DIAL_VALUES + 1).collect();
             (second.label, second_values.len())
         });
-        if form.values.0.len() < 2 {
+        if values.len() < 2 {
             return Diagnostic::err(self.span_of_key("values"), "a dial needs at least two `values`");
         }
         // Values are substituted for `$`, so these limits prevent exponential expansion.
-        let is_valid = |value: &Setting| {
+        let is_valid = |value: &LabeledValue| {
             value.value.len() <= MAX_DIAL_VALUE_BYTES && !value.value.contains(Dial::PLACEHOLDER)
         };
-        if form.values.0.len() > MAX_DIAL_VALUES || !form.values.0.iter().all(is_valid) {
+        if values.len() > MAX_DIAL_VALUES || !values.iter().all(is_valid) {
             let message = format!(
                 "a dial can have at most {MAX_DIAL_VALUES} `values`, each at most {MAX_DIAL_VALUE_BYTES} bytes long and without `$`"
             );
@@ -350,34 +352,34 @@ impl BlockContext<'_> {
         }
         let scene = ScriptedRun {
             caption: vec![],
-            settings: self.settings(form.settings()),
+            settings: self.settings(settings),
             setup: form.before.unwrap_or_default(),
             script: form.script,
             notes: self.notes(form.notes),
             ..ScriptedRun::default()
         };
-        let DialForm { label, values, goal, none: no_solution_label, buttons, says, clock, .. } = form;
+        let DialForm { label, goal, none: no_solution_label, buttons, says, clock, .. } = form;
         if clock.is_some() {
-            self.offsets(values.0.iter().map(|value| value.value.as_str()), "values");
+            self.offsets(values.iter().map(|value| value.value.as_str()), "values");
         }
-        if let Some(unknown) =
-            says.0.iter().find(|entry| values.0.iter().all(|value| value.knob != entry.knob))
+        if let Some((unknown, _)) =
+            says.0.iter().find(|(label, _)| values.iter().all(|value| value.label != *label))
         {
             return Diagnostic::err(
-                self.span_of_word("says", &unknown.knob),
-                format!("`says` refers to “{}”, which is not one of the `values`", unknown.knob),
+                self.span_of_word("says", unknown),
+                format!("`says` refers to “{unknown}”, which is not one of the `values`"),
             );
         }
         let dial = Dial {
             label,
-            values: values.0,
+            values,
             second_dial,
             scene,
             goal: goal.map(|goal| self.predicate(goal)),
             no_solution_label,
             buttons,
             baseline: form.baseline,
-            feedback: says.0,
+            feedback: says.0.into_iter().map(|(label, text)| DialFeedback { label, text }).collect(),
             clock: clock.map(|name| self.node_name(name)),
             repairs: None,
         };
@@ -385,7 +387,11 @@ impl BlockContext<'_> {
         for value in 0..dial.values.len() {
             let scene = dial.scene_at(value).unwrap_or_default();
             for script in [&scene.setup, &scene.script] {
-                self.check_embedded_script(script, &self.range, &format!("at “{}”", dial.values[value].knob));
+                self.check_embedded_script(
+                    script,
+                    &self.range,
+                    &format!("at “{}”", dial.values[value].label),
+                );
             }
             // The other values would mostly repeat the error.
             if self.errors.borrow().len() > error_count {
@@ -414,7 +420,12 @@ impl BlockContext<'_> {
         };
         Ok(Chart {
             formula: form.formula.iter().map(parse_quantity).collect::<CompileResult<_>>()?,
-            extra_series: form.also.0,
+            extra_series: form
+                .also
+                .0
+                .into_iter()
+                .map(|(label, metric)| ExtraSeries { label, metric })
+                .collect(),
             above: form.above.map(|text| self.duration(&text)).transpose()?,
             title: form.title,
             metric: form.of,
@@ -494,16 +505,14 @@ impl BlockContext<'_> {
 
 /// Applies a `words` block to the labels that it inherits.
 pub(super) fn labels(form: LabelsForm, base: &Labels) -> Labels {
-    let pairs = |map: OrderedMap| map.0.into_iter().map(|pair| (pair.knob, pair.value)).collect::<Vec<_>>();
-    let merge = |base: &[(String, String)], own: OrderedMap| {
-        let own = pairs(own);
+    let merge = |base: &[(String, String)], OrderedMap(own)| {
         let inherited = base.iter().filter(|(key, _)| own.iter().all(|(other, _)| other != key));
         inherited.chain(&own).filter(|(_, label)| label != "default").cloned().collect()
     };
     Labels {
         roles: merge(&base.roles, form.roles),
         messages: merge(&base.messages, form.messages),
-        cells: form.cells.map_or_else(|| base.cells.clone(), pairs),
+        cells: form.cells.map_or_else(|| base.cells.clone(), |cells| cells.0),
         requests: merge(&base.requests, form.requests),
         no_timers: form.no_timers.unwrap_or(base.no_timers),
         elapsed: form.elapsed.unwrap_or(base.elapsed),

@@ -6,7 +6,10 @@ use super::error::{CompileResult, Diagnostic};
 use super::form::{ControlForm, PlaygroundForm, RepairForm, RequestForm, TaskForm};
 use super::lower::BlockContext;
 use super::resolve::Name;
-use crate::{ClientRequest, Control, Dial, Lesson, Playground, Repairs, Rules, Setting, Settings, Stage};
+use crate::{
+    ClientRequest, Control, Dial, DialFeedback, LabeledValue, Lesson, Playground, Repairs, Rules, Settings,
+    Stage, TimerHandle,
+};
 
 const MAX_CONTROLS: usize = 3;
 /// The maximum number of stops of a knob or a clock, each of which is a move.
@@ -23,7 +26,7 @@ impl BlockContext<'_> {
             waits: form.waits,
             stalls: form.stalls,
             requests: form.requests.into_iter().map(|request| self.request(request)).collect(),
-            timers: form.timers.0,
+            timers: form.timers.0.into_iter().map(|(kind, label)| TimerHandle { kind, label }).collect(),
             budget: form.budget.into_iter().collect(),
             targets: form.targets.into_iter().map(|name| self.node_name(name)).collect(),
             hidden: vec![],
@@ -55,7 +58,7 @@ impl BlockContext<'_> {
     }
 
     fn request(&self, form: RequestForm) -> ClientRequest {
-        let values = form.stops.0.iter().map(|stop| stop.value.parse().ok()).collect();
+        let values = form.stops.0.iter().map(|(_, value)| value.parse().ok()).collect();
         let values = self.stops(values, "requests", "integers as `stops`");
         if !values.is_empty() && form.follows.is_none() {
             self.report(
@@ -69,7 +72,7 @@ impl BlockContext<'_> {
             by: self.node_name(form.by),
             label: form.label,
             run: form.run,
-            stops: values.into_iter().zip(form.stops.0).map(|(value, stop)| (value, stop.knob)).collect(),
+            stops: values.into_iter().zip(form.stops.0).map(|(value, (label, _))| (value, label)).collect(),
             follows: form.follows.map(|name| {
                 self.refer(self.span_of(&name), Name::Observable(name.0.value.clone()));
                 name.0.value
@@ -100,8 +103,8 @@ impl BlockContext<'_> {
     }
 
     fn control(&self, ControlForm { label, run, values, start }: ControlForm) -> Control {
-        let (span, values) = (self.span_of(&run), values.0);
-        let start = start.map_or(Some(0), |start| values.iter().position(|value| value.knob == start));
+        let (span, values) = (self.span_of(&run), values.labeled_values());
+        let start = start.map_or(Some(0), |start| values.iter().position(|value| value.label == start));
         if start.is_none() || !(2..=MAX_STOPS).contains(&values.len()) {
             self.report(
                 span.clone(),
@@ -112,7 +115,7 @@ impl BlockContext<'_> {
             self.check_embedded_script(
                 &run.0.value.replace('$', &value.value),
                 &span,
-                &format!("at “{}”", value.knob),
+                &format!("at “{}”", value.label),
             );
         }
         Control { label, run: run.0.value, values, start: start.unwrap_or_default() }
@@ -131,8 +134,8 @@ impl BlockContext<'_> {
             (repairs.job_caption, repairs.job) = (job.about, self.script(job.script));
         }
         for option in form.options {
-            dial.feedback.extend(option.says.map(|value| Setting { knob: option.text.clone(), value }));
-            dial.values.push(Setting { knob: option.text, value: String::new() });
+            dial.feedback.extend(option.says.map(|text| DialFeedback { label: option.text.clone(), text }));
+            dial.values.push(LabeledValue { label: option.text, value: String::new() });
             repairs.options.push((Settings { set: option.set.0, ..Settings::default() }, option.outcome));
         }
         Ok(Dial { repairs: Some(repairs), ..dial })

@@ -39,7 +39,7 @@ impl BlockContext<'_> {
 
     pub fn postmortem(&self, form: PostmortemForm) -> Postmortem {
         Postmortem {
-            timeline: form.timeline.0.into_iter().map(|event| (event.knob, event.value)).collect(),
+            timeline: form.timeline.0,
             impact: self.inlines(&form.impact),
             changes: self.inlines(&form.changes),
             differences: form.differences.iter().map(|text| self.inlines(text)).collect(),

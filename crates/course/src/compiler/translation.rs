@@ -188,9 +188,10 @@ impl<'t> Translator<'t> {
             Value::String(text) if in_scope => *text = self.replace_words(text),
             Value::Array(items) => items.iter_mut().for_each(|item| self.replace_in_json(item, in_scope)),
             Value::Object(fields) => {
-                // `knob` holds a knob name or a dial label, and `tooltip` a definition. Text entries cover
-                // both. In `casting`, the word "pink" may be renamed, but the color `pink` must not be.
-                let is_covered_elsewhere = |key: &str| matches!(key, "knob" | "tooltip" | "casting");
+                // A knob's name is never translated, and text entries cover labels and tooltips.
+                // In `casting`, the word "pink" may be renamed, but the color `pink` must not be.
+                let is_covered_elsewhere =
+                    |key: &str| matches!(key, "knob" | "label" | "tooltip" | "casting");
                 for (key, field) in fields.iter_mut().filter(|(key, _)| !is_covered_elsewhere(key)) {
                     self.replace_in_json(field, in_scope || VALUE_KEYS.contains(&key.as_str()));
                 }
@@ -398,7 +399,7 @@ impl<'t> Translator<'t> {
             self.rules(&mut playground.rules);
             for control in &mut playground.controls {
                 self.text(&mut control.label);
-                control.values.iter_mut().for_each(|value| self.text(&mut value.knob));
+                control.values.iter_mut().for_each(|value| self.text(&mut value.label));
             }
         }
         step.follow_ups.iter_mut().for_each(|scene| self.scene(scene));
@@ -408,7 +409,7 @@ impl<'t> Translator<'t> {
         if let Some(chart) = &mut step.chart {
             self.text(&mut chart.title);
             chart.names.iter_mut().for_each(|name| self.text(name));
-            chart.extra_series.iter_mut().for_each(|series| self.text(&mut series.knob));
+            chart.extra_series.iter_mut().for_each(|series| self.text(&mut series.label));
         }
         step.summary_labels.iter_mut().for_each(|name| self.text(name));
         for goal in &mut step.goals {
@@ -431,7 +432,7 @@ impl<'t> Translator<'t> {
             self.text(&mut request.label);
             request.stops.iter_mut().for_each(|(_, label)| self.text(label));
         }
-        rules.timers.iter_mut().for_each(|timer| self.text(&mut timer.value));
+        rules.timers.iter_mut().for_each(|timer| self.text(&mut timer.label));
     }
 
     fn choices(&mut self, choices: &mut [Choice]) {
@@ -461,13 +462,14 @@ impl<'t> Translator<'t> {
         }
         // With two dials, each value's label joins one label from each dial.
         let dial_count = 1 + usize::from(dial.second_dial.is_some());
-        for value in dial.values.iter_mut().chain(&mut dial.feedback) {
+        let feedback_labels = dial.feedback.iter_mut().map(|feedback| &mut feedback.label);
+        for joined in dial.values.iter_mut().map(|value| &mut value.label).chain(feedback_labels) {
             let mut labels: Vec<String> =
-                value.knob.splitn(dial_count, Dial::SEPARATOR).map(str::to_owned).collect();
+                joined.splitn(dial_count, Dial::SEPARATOR).map(str::to_owned).collect();
             labels.iter_mut().for_each(|label| self.text(label));
-            value.knob = labels.join(Dial::SEPARATOR);
+            *joined = labels.join(Dial::SEPARATOR);
         }
-        dial.feedback.iter_mut().for_each(|feedback| self.text(&mut feedback.value));
+        dial.feedback.iter_mut().for_each(|feedback| self.text(&mut feedback.text));
         self.text(&mut dial.no_solution_label);
         dial.repairs.iter_mut().for_each(|repairs| self.text(&mut repairs.job_caption));
         self.scene(&mut dial.scene);

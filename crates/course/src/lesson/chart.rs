@@ -3,8 +3,6 @@
 use faultline_model::Duration;
 use serde::{Deserialize, Serialize};
 
-use super::Setting;
-
 /// A chart of a protocol metric.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -24,13 +22,21 @@ pub struct Chart {
     /// The labels of the step's runs, in order. Earlier runs stay on the chart.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<String>,
-    /// Additional metrics of the same run, each as a label and a metric name.
+    /// Additional metrics of the same run.
     #[serde(rename = "also")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub extra_series: Vec<Setting>,
+    pub extra_series: Vec<ExtraSeries>,
     /// The theoretical result for each dial value: microseconds, a count, or a fraction from 0 to 1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub formula: Vec<f64>,
+}
+
+/// A metric that a chart plots beside its main one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExtraSeries {
+    pub label: String,
+    /// The name of the metric, or a prefix of it.
+    pub metric: String,
 }
 
 /// The statistic that a chart plots.

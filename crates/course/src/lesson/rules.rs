@@ -4,7 +4,7 @@ use faultline_model::Duration;
 use faultline_sim::Predicate;
 use serde::{Deserialize, Serialize};
 
-use super::{Lesson, Setting, Settings, Stage, Step};
+use super::{LabeledValue, Lesson, Settings, Stage, Step};
 
 /// The moves that the learner may make, on any target.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,9 +16,8 @@ pub struct Rules {
     pub stalls: Vec<String>,
     /// The requests that clients can make, at most [`Rules::MAX_REQUESTS`].
     pub requests: Vec<ClientRequest>,
-    /// The kinds of timer that the learner may let run out, in [`Setting::knob`], each with the label of its handle.
-    /// Only those without a label count as timeouts.
-    pub timers: Vec<Setting>,
+    /// The kinds of timer that the learner may let run out.
+    pub timers: Vec<TimerHandle>,
     /// The number of times that each fault may be injected. [`Rules::UNLIMITED`] is never used up.
     pub budget: Vec<(Fault, u8)>,
     /// The names of the machines that can fail. If empty, all visible servers can.
@@ -38,6 +37,15 @@ impl Rules {
     pub const UNLIMITED: u8 = u8::MAX;
     /// The maximum number of different requests.
     pub const MAX_REQUESTS: usize = 20;
+}
+
+/// A handle that lets a kind of timer run out.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TimerHandle {
+    /// The timer's kind, which is matched case-insensitively.
+    pub kind: String,
+    /// The handle's label. If it's empty, the move counts as a timeout.
+    pub label: String,
 }
 
 /// A kind of move that a budget limits. Undoing one, as by restarting or healing, is free.
@@ -109,8 +117,7 @@ pub struct Control {
     pub label: String,
     /// The script lines to perform. `$` is replaced with the chosen value.
     pub run: String,
-    /// The values, each with its label in [`Setting::knob`].
-    pub values: Vec<Setting>,
+    pub values: Vec<LabeledValue>,
     /// The index of the value that the system starts with.
     pub start: usize,
 }

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use faultline_sim::Predicate;
 use serde::{Deserialize, Serialize};
 
-use super::{Setting, Settings, Step};
+use super::{Settings, Step};
 use crate::prose::Inline;
 
 /// An annotation that appears on the stage during a run.
@@ -119,9 +119,8 @@ pub struct ScriptedRun {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Dial {
     pub label: String,
-    /// The dial's values, starting with the initial one. Here [`Setting::knob`] holds the value's label on
-    /// the dial rather than a knob name, and [`Setting::value`] holds the text to substitute.
-    pub values: Vec<Setting>,
+    /// The dial's values, starting with the initial one.
+    pub values: Vec<LabeledValue>,
     /// The label and value count of a second dial. If set, [`Dial::values`] lists every combination, with
     /// labels joined by [`Dial::SEPARATOR`] and the second dial varying fastest.
     #[serde(rename = "second")]
@@ -142,11 +141,10 @@ pub struct Dial {
     /// Whether the first value shows the problem instead of proposing an answer, so that it's never marked wrong.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub baseline: bool,
-    /// Feedback for incorrect values. [`Setting::knob`] holds the value's label on the dial, and
-    /// [`Setting::value`] holds the feedback.
+    /// Feedback for incorrect values.
     #[serde(rename = "says")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub feedback: Vec<Setting>,
+    pub feedback: Vec<DialFeedback>,
     /// The name of the node whose clock is the dial's handle. The values are then offsets.
     #[serde(rename = "node")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -155,6 +153,23 @@ pub struct Dial {
     /// feedback completes the step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repairs: Option<super::Repairs>,
+}
+
+/// One position of a dial or of a playground's control.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LabeledValue {
+    /// The text that the learner sees.
+    pub label: String,
+    /// The text that replaces [`Dial::PLACEHOLDER`].
+    pub value: String,
+}
+
+/// The reason why a value of a dial is incorrect.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DialFeedback {
+    /// The value's label.
+    pub label: String,
+    pub text: String,
 }
 
 impl Dial {
@@ -171,8 +186,8 @@ impl Dial {
 
     /// Returns the feedback for the value at `index`, if any.
     pub fn feedback_for(&self, index: usize) -> Option<&str> {
-        let name = &self.values.get(index)?.knob;
-        self.feedback.iter().find(|entry| entry.knob == *name).map(|entry| entry.value.as_str())
+        let name = &self.values.get(index)?.label;
+        self.feedback.iter().find(|entry| entry.label == *name).map(|entry| entry.text.as_str())
     }
 
     /// Returns the indexes of the values in the order in which to demonstrate them. In a choice, the options with

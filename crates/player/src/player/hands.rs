@@ -2,7 +2,7 @@
 
 use faultline_course::moves::{OpenMove, Spent, only_split};
 use faultline_course::runs::{PrepareError, run_script};
-use faultline_course::{Choice, Dial, Playground, Rules, Setting};
+use faultline_course::{Choice, Dial, LabeledValue, Playground, Rules};
 use faultline_i18n::tr;
 use faultline_model::{NodeId, Offset};
 use faultline_scene::{Face, Gesture, Handle, Target};
@@ -20,7 +20,7 @@ fn metrics(world: &dyn AnyWorld, node: NodeId) -> Option<String> {
 /// Returns the handle of a dial at the value with index `stop`, if that handle is a clock.
 pub(super) fn clock_handle(dial: &Dial, world: &dyn AnyWorld, stop: usize) -> Option<Handle> {
     let node = world.cast().find(dial.clock.as_ref()?)?;
-    let offset = |value: &Setting| Some((value.value.parse::<Offset>().ok()?.0, value.knob.clone()));
+    let offset = |value: &LabeledValue| Some((value.value.parse::<Offset>().ok()?.0, value.label.clone()));
     Some(Handle {
         stops: dial.values.iter().map(offset).collect::<Option<_>>()?,
         stop,

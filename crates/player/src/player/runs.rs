@@ -290,7 +290,7 @@ impl Player {
             RunId::Main => Some(step.caption.clone()),
             RunId::FollowUp(index) => Some(plain_text(&step.follow_ups.get(index)?.caption)),
             RunId::Dial(value) | RunId::Job(value) => {
-                Some(step.dial.as_ref()?.values.get(value)?.knob.clone())
+                Some(step.dial.as_ref()?.values.get(value)?.label.clone())
             }
             _ => None,
         });

@@ -4,8 +4,8 @@ mod questions;
 mod remote;
 
 use faultline_course::{
-    Arrangement, Choice, ClientRequest, Dial, Fault, Goal, Mistake, Note, NoteAnchor, OutcomeRule,
-    Prediction, Rules, Stage,
+    Arrangement, Choice, ClientRequest, Dial, DialFeedback, Fault, Goal, LabeledValue, Mistake, Note,
+    NoteAnchor, OutcomeRule, Prediction, Rules, Stage,
 };
 use faultline_scene::Tone;
 use faultline_sim::Predicate;
@@ -25,6 +25,10 @@ fn field(node: &str, role: &str) -> Predicate {
         compare: faultline_sim::CompareOp::Equal,
         value: role.to_owned(),
     }
+}
+
+fn labeled(label: &str, value: &str) -> LabeledValue {
+    LabeledValue { label: label.to_owned(), value: value.to_owned() }
 }
 
 fn setting(knob: &str, value: &str) -> Setting {
@@ -292,7 +296,7 @@ fn trying_a_value_is_a_mistake_only_in_a_choice_with_a_right_answer() {
     let is_exploring = |buttons, no_solution_label: &str| {
         let dial = Dial {
             label: "Who asks?".to_owned(),
-            values: vec![setting("The first", "C1"), setting("The second", "C2")],
+            values: vec![labeled("The first", "C1"), labeled("The second", "C2")],
             scene: ScriptedRun { script: "invoke $ lock\nrun 30ms".to_owned(), ..ScriptedRun::default() },
             goal: no_solution_label.is_empty().then(|| field("C2", "holder")),
             no_solution_label: no_solution_label.to_owned(),
@@ -327,7 +331,7 @@ fn a_choice_opens_on_the_steps_own_setup_if_its_options_replace_it() {
     let opening_event = |before: &str| {
         let dial = Dial {
             label: "Who asks?".to_owned(),
-            values: vec![setting("The first", "C1"), setting("The second", "C2")],
+            values: vec![labeled("The first", "C1"), labeled("The second", "C2")],
             scene: ScriptedRun {
                 setup: "invoke $ lock".to_owned(),
                 script: "run 30ms".to_owned(),
@@ -347,12 +351,12 @@ fn a_choice_opens_on_the_steps_own_setup_if_its_options_replace_it() {
 fn failed_choice_stays_beside_the_next() {
     let dial = Dial {
         label: "Who asks?".to_owned(),
-        values: vec![setting("The first", "C1"), setting("The second", "C2")],
+        values: vec![labeled("The first", "C1"), labeled("The second", "C2")],
         scene: ScriptedRun { script: "invoke $ lock\nrun 30ms".to_owned(), ..ScriptedRun::default() },
         goal: Some(field("C2", "holder")),
         no_solution_label: String::new(),
         buttons: true,
-        feedback: vec![setting("The first", "Wrong client.")],
+        feedback: vec![DialFeedback { label: "The first".to_owned(), text: "Wrong client.".to_owned() }],
         ..Dial::default()
     };
     let mut driver =

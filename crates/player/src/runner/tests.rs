@@ -1,6 +1,6 @@
 use faultline_course::{
-    Arrangement, Choice, Contrast, ContrastSide, Dial, Goal, Inline, Labels, Mistake, Note, NoteAnchor,
-    Prediction, Question, QuestionKind, ScriptedRun, Setting, Settings, Stage, Trial,
+    Arrangement, Choice, Contrast, ContrastSide, Dial, Goal, Inline, LabeledValue, Labels, Mistake, Note,
+    NoteAnchor, Prediction, Question, QuestionKind, ScriptedRun, Setting, Settings, Stage, Trial,
 };
 use faultline_sim::{CountRange, Predicate};
 use proptest::prelude::*;
@@ -117,8 +117,11 @@ fn lesson() -> Lesson {
 
 /// Builds a dial for the maximum election timeout. With identical timeouts, no leader is ever elected.
 fn timeout_dial() -> Dial {
-    let value = |label: &str, value: &str| Setting { knob: label.to_owned(), value: value.to_owned() };
-    let settings = Settings { set: vec![value("election-max", "$")], ..Settings::default() };
+    let value = |label: &str, value: &str| LabeledValue { label: label.to_owned(), value: value.to_owned() };
+    let settings = Settings {
+        set: vec![Setting { knob: "election-max".to_owned(), value: "$".to_owned() }],
+        ..Settings::default()
+    };
     Dial {
         label: "Up to".to_owned(),
         values: vec![value("no longer", "150ms"), value("twice as long", "300ms")],

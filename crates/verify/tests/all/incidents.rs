@@ -44,10 +44,10 @@ fn no_quick_fix_ends_an_outage_and_one_makes_it_worse() {
                 .map(|name| all.iter().find(|it| it.name == name).unwrap().value.parse::<u64>().unwrap())
         };
         let results: Vec<[u64; 2]> = (0..remedies.len()).map(measure).collect();
-        for (setting, [damage, failing]) in remedies.iter().zip(&results) {
-            match setting.knob == remedy {
+        for (option, [damage, failing]) in remedies.iter().zip(&results) {
+            match option.label == remedy {
                 true => assert!(4 * damage > 5 * results[0][0], "{slug}: {results:?}"),
-                false => assert!(*failing >= 25, "{slug}, {}: {results:?}", setting.knob),
+                false => assert!(*failing >= 25, "{slug}, {}: {results:?}", option.label),
             }
         }
     }
@@ -74,8 +74,8 @@ fn failures_reproduce_and_fixes_work() {
     for incident in incidents {
         let dial = incident.steps[0].dial.as_ref().expect("an incident has a dial");
         let mut note_fired = vec![false; dial.scene.notes.len()];
-        for (value, setting) in dial.values.iter().enumerate() {
-            let context = format!("{}, {}", incident.slug, setting.knob);
+        for (value, option) in dial.values.iter().enumerate() {
+            let context = format!("{}, {}", incident.slug, option.label);
             let (run, is_fixed) =
                 prepare_dial(&incident, 0, value).unwrap().unwrap_or_else(|e| panic!("{context}: {e}"));
             assert_eq!(is_fixed, value > 0, "{context}");

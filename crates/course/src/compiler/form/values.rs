@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde::de::{MapAccess, Visitor};
 use serde_saphyr::Spanned;
 
-use crate::lesson::Setting;
+use crate::lesson::{LabeledValue, Setting};
 
 /// A string with its location in the file.
 #[derive(Clone, Debug, Deserialize)]
@@ -106,12 +106,18 @@ impl JsonSchema for KnobsForm {
 
 /// A YAML mapping of strings, such as words and their labels, in source order.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(in crate::compiler) struct OrderedMap(pub Vec<Setting>);
+pub(in crate::compiler) struct OrderedMap(pub Vec<(String, String)>);
+
+impl OrderedMap {
+    /// Reads each key as the label of its value.
+    pub fn labeled_values(self) -> Vec<LabeledValue> {
+        self.0.into_iter().map(|(label, value)| LabeledValue { label, value }).collect()
+    }
+}
 
 impl<'de> Deserialize<'de> for OrderedMap {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<OrderedMap, D::Error> {
-        let entries = deserializer.deserialize_map(EntriesVisitor(PhantomData))?;
-        Ok(OrderedMap(entries.into_iter().map(|(knob, value)| Setting { knob, value }).collect()))
+        deserializer.deserialize_map(EntriesVisitor(PhantomData)).map(OrderedMap)
     }
 }
 
