@@ -1,7 +1,7 @@
 //! Handles for a run that no lesson is in charge of, as on the home page and in the code lab.
 
 use faultline_course::moves::{OpenMove, Spent, only_split};
-use faultline_course::{Fault, Rules, TimerHandle};
+use faultline_course::{FaultMove, Rules, TimerHandle};
 use faultline_model::NodeId;
 use faultline_player::player::Input;
 use faultline_scene::{Gesture, Handle, Key, Overlay, Target};
@@ -11,7 +11,7 @@ use crate::session::{Remark, Session};
 use crate::ui::*;
 
 /// The faults that have handles. The menus have the rest.
-const FAULTS: [Fault; 4] = [Fault::Catch, Fault::Timeout, Fault::Crash, Fault::Split];
+const FAULTS: [FaultMove; 4] = [FaultMove::Catch, FaultMove::Timeout, FaultMove::Crash, FaultMove::Split];
 
 /// A copyable handle to the moves on a session's run. There is no goal and no budget.
 #[derive(Clone, Copy)]

@@ -29,7 +29,7 @@ pub use faultline_scene::figure_chunk;
 pub use labels::Labels;
 pub use lesson::{
     Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine, Contrast, ContrastSide,
-    Control, DefinedTerm, Dial, DialFeedback, ExperimentSummary, ExtraSeries, Fault, Goal, LabeledValue,
+    Control, DefinedTerm, Dial, DialFeedback, ExperimentSummary, ExtraSeries, FaultMove, Goal, LabeledValue,
     Lesson, LessonPart, MAX_PAIR_WORDS, MAX_PAIRS, MAX_STEPS, MAX_WORDS, MIN_PAIRS, Matching, Mistake,
     NodePosition, Note, NoteAnchor, OrderingTask, OutcomeRule, Pair, Panel, Playground, Postmortem,
     Prediction, Provenance, Puzzle, PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Recap,

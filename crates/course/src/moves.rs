@@ -11,7 +11,7 @@ use faultline_sim::{
 };
 
 pub use self::wording::gesture_tip;
-use crate::{ClientRequest, Fault, Rules};
+use crate::{ClientRequest, FaultMove, Rules};
 
 /// The maximum number of events in one stretch of a move. It ends an endless exchange of messages.
 const MAX_EVENTS: usize = 2_000;
@@ -59,7 +59,7 @@ impl Board for Timeline {
 /// The faults and requests that an attempt has used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Spent {
-    faults: [u8; Fault::COUNT],
+    faults: [u8; FaultMove::COUNT],
     requests: [u8; Rules::MAX_REQUESTS],
 }
 
@@ -90,22 +90,22 @@ fn observed_stop(request: &ClientRequest, world: &dyn AnyWorld) -> Option<usize>
     request.stops.iter().position(|(value, _)| value.to_string() == observable.value)
 }
 
-impl Fault {
+impl FaultMove {
     /// The number of kinds of fault.
-    const COUNT: usize = Fault::Split as usize + 1;
+    const COUNT: usize = FaultMove::Split as usize + 1;
 
     /// Returns the fault that a gesture injects, if any.
-    fn of(gesture: Gesture) -> Option<Fault> {
+    fn of(gesture: Gesture) -> Option<FaultMove> {
         Some(match gesture {
-            Gesture::Drop(_) => Fault::Drop,
-            Gesture::Catch(_) => Fault::Catch,
-            Gesture::TimeOut(_) => Fault::Timeout,
-            Gesture::Crash(_) => Fault::Crash,
-            Gesture::Reboot(_) => Fault::Reboot,
-            Gesture::Pause(_) => Fault::Pause,
-            Gesture::Skew(_) => Fault::Skew,
-            Gesture::Cut(..) => Fault::Cut,
-            Gesture::Split => Fault::Split,
+            Gesture::Drop(_) => FaultMove::Drop,
+            Gesture::Catch(_) => FaultMove::Catch,
+            Gesture::TimeOut(_) => FaultMove::Timeout,
+            Gesture::Crash(_) => FaultMove::Crash,
+            Gesture::Reboot(_) => FaultMove::Reboot,
+            Gesture::Pause(_) => FaultMove::Pause,
+            Gesture::Skew(_) => FaultMove::Skew,
+            Gesture::Cut(..) => FaultMove::Cut,
+            Gesture::Split => FaultMove::Split,
             _ => return None,
         })
     }
@@ -123,7 +123,8 @@ impl Rules {
             Gesture::TimeOut(node) if self.timer(world, node).is_some_and(|(_, label)| !label.is_empty()) => {
             }
             _ => {
-                if let Some(&(fault, limit)) = self.budget.iter().find(|it| Some(it.0) == Fault::of(gesture))
+                if let Some(&(fault, limit)) =
+                    self.budget.iter().find(|it| Some(it.0) == FaultMove::of(gesture))
                 {
                     spent.faults[fault as usize] += u8::from(limit != Rules::UNLIMITED);
                 }
@@ -133,7 +134,7 @@ impl Rules {
     }
 
     /// Returns the number of uses that a fault has left, or `None` if it isn't in the budget.
-    pub fn left(&self, fault: Fault, spent: &Spent) -> Option<u8> {
+    pub fn left(&self, fault: FaultMove, spent: &Spent) -> Option<u8> {
         let (_, limit) = self.budget.iter().find(|(other, _)| *other == fault)?;
         Some(limit.saturating_sub(spent.faults[fault as usize]))
     }
@@ -192,7 +193,7 @@ impl Rules {
         for message in &messages {
             if message.is_caught {
                 add(Gesture::Deliver(message.id), 0);
-            } else if allows(Fault::Catch) {
+            } else if allows(FaultMove::Catch) {
                 add(Gesture::Catch(message.id), 0);
             }
         }
@@ -202,11 +203,12 @@ impl Rules {
         let mut timers: Vec<_> = running
             .filter_map(|&node| Some((self.first_timer(&pending, node)?.1.is_empty(), node)))
             .collect();
-        timers.retain(|(is_timeout, _)| !is_timeout || self.left(Fault::Timeout, spent) != Some(0));
+        timers.retain(|(is_timeout, _)| !is_timeout || self.left(FaultMove::Timeout, spent) != Some(0));
         faultline_model::sort_by(&mut timers, Ord::cmp);
         timers.into_iter().for_each(|(_, node)| add(Gesture::TimeOut(node), 0));
-        for message in
-            messages.iter().filter(|it| it.is_caught && (allows(Fault::Drop) || is_known(Fault::Catch)))
+        for message in messages
+            .iter()
+            .filter(|it| it.is_caught && (allows(FaultMove::Drop) || is_known(FaultMove::Catch)))
         {
             add(Gesture::Drop(message.id), 0);
         }
@@ -214,20 +216,20 @@ impl Rules {
         for &node in nodes.iter().filter(|node| self.is_target(cast, **node)) {
             let status = if system.is_running(node) { None } else { world.node(node).map(|it| it.status) };
             match status {
-                Some(Status::Down) if is_known(Fault::Crash) => add(Gesture::Restart(node), 0),
-                Some(Status::Paused) if is_known(Fault::Pause) => add(Gesture::Resume(node), 0),
+                Some(Status::Down) if is_known(FaultMove::Crash) => add(Gesture::Restart(node), 0),
+                Some(Status::Paused) if is_known(FaultMove::Pause) => add(Gesture::Resume(node), 0),
                 Some(_) => {}
                 None => {
                     // Both would use the power button.
-                    if allows(Fault::Crash) {
+                    if allows(FaultMove::Crash) {
                         add(Gesture::Crash(node), 0);
-                    } else if allows(Fault::Reboot) {
+                    } else if allows(FaultMove::Reboot) {
                         add(Gesture::Reboot(node), 0);
                     }
-                    if allows(Fault::Pause) {
+                    if allows(FaultMove::Pause) {
                         add(Gesture::Pause(node), 0);
                     }
-                    for (stop, offset) in self.clocks.iter().enumerate().filter(|_| allows(Fault::Skew)) {
+                    for (stop, offset) in self.clocks.iter().enumerate().filter(|_| allows(FaultMove::Skew)) {
                         if *offset != clock_offset(world, node) {
                             add(Gesture::Skew(node), stop);
                         }
@@ -236,15 +238,15 @@ impl Rules {
             }
         }
 
-        if is_known(Fault::Cut) || is_known(Fault::Split) {
+        if is_known(FaultMove::Cut) || is_known(FaultMove::Split) {
             let links = &moment.view().links;
-            for link in links.iter().filter(|_| is_known(Fault::Cut)) {
+            for link in links.iter().filter(|_| is_known(FaultMove::Cut)) {
                 let (a, b) = (link.from.node, link.to.node);
-                if a < b && nodes.contains(&a) && nodes.contains(&b) && (link.cut || allows(Fault::Cut)) {
+                if a < b && nodes.contains(&a) && nodes.contains(&b) && (link.cut || allows(FaultMove::Cut)) {
                     add(if link.cut { Gesture::Reconnect(a, b) } else { Gesture::Cut(a, b) }, 0);
                 }
             }
-            if allows(Fault::Split) && (2..=MAX_SPLIT_NODES).contains(&nodes.len()) {
+            if allows(FaultMove::Split) && (2..=MAX_SPLIT_NODES).contains(&nodes.len()) {
                 (1..1 << (nodes.len() - 1)).for_each(|sides: usize| add(Gesture::Split, sides << 1));
             }
             if links.iter().any(|link| link.cut) {

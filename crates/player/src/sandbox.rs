@@ -2,8 +2,8 @@
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_course::{
-    Arrangement, Block, Casting, Fault, Inline, Labels, Lesson, Playground, Rules, Setting, Settings, Stage,
-    Step,
+    Arrangement, Block, Casting, FaultMove, Inline, Labels, Lesson, Playground, Rules, Setting, Settings,
+    Stage, Step,
 };
 use faultline_i18n::{tr, translate};
 use faultline_model::{Kind, NodeId};
@@ -49,8 +49,9 @@ pub fn adapt(authored: &Lesson, scenario: &Scenario) -> Lesson {
         (step.per_second, step.chart) = (own.per_second, own.chart);
         step.playground = own.playground.map(|playground| Playground { controls: vec![], ..playground });
     } else {
-        let budget =
-            [Fault::Catch, Fault::Crash, Fault::Split].map(|fault| (fault, Rules::UNLIMITED)).to_vec();
+        let budget = [FaultMove::Catch, FaultMove::Crash, FaultMove::Split]
+            .map(|fault| (fault, Rules::UNLIMITED))
+            .to_vec();
         (lesson.slug, step.stage) = (String::new(), Some(Stage::default()));
         step.playground =
             Some(Playground { rules: Rules { budget, ..Rules::default() }, ..Playground::default() });

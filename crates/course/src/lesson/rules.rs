@@ -19,7 +19,7 @@ pub struct Rules {
     /// The kinds of timer that the learner may let run out.
     pub timers: Vec<TimerHandle>,
     /// The number of times that each fault may be injected. [`Rules::UNLIMITED`] is never used up.
-    pub budget: Vec<(Fault, u8)>,
+    pub budget: Vec<(FaultMove, u8)>,
     /// The names of the machines that can fail. If empty, all visible servers can.
     pub targets: Vec<String>,
     /// The names and roles of the nodes that the step doesn't draw.
@@ -53,7 +53,7 @@ pub struct TimerHandle {
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema,
 )]
 #[serde(rename_all = "kebab-case")]
-pub enum Fault {
+pub enum FaultMove {
     /// Drop a waiting message.
     Drop,
     /// Stop a moving message, which can then be delivered or dropped.
@@ -135,7 +135,7 @@ pub struct Repairs {
     #[serde(rename = "script")]
     pub job: String,
     /// Replaces the task's budget in the search for other attacks, unless it's empty.
-    pub budget: Vec<(Fault, u8)>,
+    pub budget: Vec<(FaultMove, u8)>,
 }
 
 /// The outcome of an attack on a repair.

@@ -5,7 +5,7 @@ use faultline_model::format;
 use faultline_scene::{Gesture, Handle, Scene};
 
 use super::{OpenMove, Spent};
-use crate::{Fault, Rules};
+use crate::{FaultMove, Rules};
 
 /// Describes a clock that is `offset` microseconds ahead.
 pub(super) fn clock_error(offset: i64) -> String {
@@ -41,19 +41,19 @@ pub fn gesture_tip(gesture: Gesture, handles: &[Handle]) -> Option<(&'static str
     })
 }
 
-impl Fault {
+impl FaultMove {
     /// Returns a number of faults in words, such as "1 drop".
     fn count(self, count: u8) -> String {
         match self {
-            Fault::Drop => trn!("{n} drop", "{n} drops", count),
-            Fault::Catch => trn!("{n} catch", "{n} catches", count),
-            Fault::Timeout => trn!("{n} timeout", "{n} timeouts", count),
-            Fault::Crash => trn!("{n} crash", "{n} crashes", count),
-            Fault::Reboot => trn!("{n} reboot", "{n} reboots", count),
-            Fault::Pause => trn!("{n} pause", "{n} pauses", count),
-            Fault::Skew => trn!("{n} clock change", "{n} clock changes", count),
-            Fault::Cut => trn!("{n} cut", "{n} cuts", count),
-            Fault::Split => trn!("{n} partition", "{n} partitions", count),
+            FaultMove::Drop => trn!("{n} drop", "{n} drops", count),
+            FaultMove::Catch => trn!("{n} catch", "{n} catches", count),
+            FaultMove::Timeout => trn!("{n} timeout", "{n} timeouts", count),
+            FaultMove::Crash => trn!("{n} crash", "{n} crashes", count),
+            FaultMove::Reboot => trn!("{n} reboot", "{n} reboots", count),
+            FaultMove::Pause => trn!("{n} pause", "{n} pauses", count),
+            FaultMove::Skew => trn!("{n} clock change", "{n} clock changes", count),
+            FaultMove::Cut => trn!("{n} cut", "{n} cuts", count),
+            FaultMove::Split => trn!("{n} partition", "{n} partitions", count),
         }
     }
 }
@@ -69,15 +69,17 @@ impl Rules {
 
     /// Says why `gesture` isn't among the legal moves.
     pub fn refusal(&self, gesture: Gesture, spent: &Spent) -> String {
-        let Some(fault) = Fault::of(gesture) else {
+        let Some(fault) = FaultMove::of(gesture) else {
             return tr!("That isn’t possible right now").to_owned();
         };
         match (self.left(fault, spent), fault) {
             (Some(0), _) => tr!("You have {faults} left", faults = fault.count(0)),
-            (Some(_), Fault::Split) => tr!("Leave at least one machine on each side").to_owned(),
+            (Some(_), FaultMove::Split) => tr!("Leave at least one machine on each side").to_owned(),
             (Some(_), _) => tr!("That isn’t possible right now").to_owned(),
-            (None, Fault::Drop) => tr!("No message can be lost in this step").to_owned(),
-            (None, Fault::Cut | Fault::Split) => tr!("The network can’t be cut in this step").to_owned(),
+            (None, FaultMove::Drop) => tr!("No message can be lost in this step").to_owned(),
+            (None, FaultMove::Cut | FaultMove::Split) => {
+                tr!("The network can’t be cut in this step").to_owned()
+            }
             (None, _) => tr!("That isn’t one of your moves in this step").to_owned(),
         }
     }

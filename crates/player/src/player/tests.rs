@@ -4,7 +4,7 @@ mod questions;
 mod remote;
 
 use faultline_course::{
-    Arrangement, Choice, ClientRequest, Dial, DialFeedback, Fault, Goal, LabeledValue, Mistake, Note,
+    Arrangement, Choice, ClientRequest, Dial, DialFeedback, FaultMove, Goal, LabeledValue, Mistake, Note,
     NoteAnchor, OutcomeRule, Prediction, Rules, Stage,
 };
 use faultline_scene::Tone;
@@ -123,7 +123,7 @@ fn task_step() -> Step {
         times: 1,
         ..ClientRequest::default()
     };
-    let (waits, budget) = (vec!["Acquire".to_owned()], vec![(Fault::Drop, 2)]);
+    let (waits, budget) = (vec!["Acquire".to_owned()], vec![(FaultMove::Drop, 2)]);
     Step {
         stage: stage("invoke C1 lock", ""),
         task: Some(Rules { waits, requests: vec![ask], budget, ..Rules::default() }),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use faultline_course::{Fault, Lesson, Puzzle, PuzzleEntry, content, find_lesson, picture_file};
+use faultline_course::{FaultMove, Lesson, Puzzle, PuzzleEntry, content, find_lesson, picture_file};
 use faultline_i18n::msg;
 
 use super::translated::{Messages, with_translations};
@@ -51,17 +51,18 @@ fn entry(versions: &[Lesson]) -> Option<PuzzleEntry> {
 fn gestures(puzzle: &Lesson) -> Vec<&'static str> {
     let Some(rules) = &puzzle.steps[0].task else { return vec![] };
     let name = |fault| match fault {
-        Fault::Drop | Fault::Catch => msg!("Drop a message"),
-        Fault::Timeout => msg!("Run out a timer"),
-        Fault::Crash => msg!("Crash a machine"),
-        Fault::Reboot => msg!("Reboot a machine"),
-        Fault::Pause => msg!("Pause a machine"),
-        Fault::Skew => msg!("Skew a clock"),
-        Fault::Cut => msg!("Cut a wire"),
-        Fault::Split => msg!("Split the network"),
+        FaultMove::Drop | FaultMove::Catch => msg!("Drop a message"),
+        FaultMove::Timeout => msg!("Run out a timer"),
+        FaultMove::Crash => msg!("Crash a machine"),
+        FaultMove::Reboot => msg!("Reboot a machine"),
+        FaultMove::Pause => msg!("Pause a machine"),
+        FaultMove::Skew => msg!("Skew a clock"),
+        FaultMove::Cut => msg!("Cut a wire"),
+        FaultMove::Split => msg!("Split the network"),
     };
     let faults = rules.budget.iter().filter(|(_, limit)| *limit > 0).map(|(fault, _)| *fault);
-    let mut names: Vec<_> = faults.chain(rules.timers.first().map(|_| Fault::Timeout)).map(name).collect();
+    let mut names: Vec<_> =
+        faults.chain(rules.timers.first().map(|_| FaultMove::Timeout)).map(name).collect();
     names.extend(
         rules.requests.iter().any(|request| !request.stops.is_empty()).then_some(msg!("Drag a knob")),
     );

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultline_course::content::{self, LessonFile};
-use faultline_course::{Block, Fault, Inline, Lesson, Stage, compile, schema};
+use faultline_course::{Block, FaultMove, Inline, Lesson, Stage, compile, schema};
 use faultline_player::player::rehearse;
 use faultline_scene::Key;
 use faultline_sim::Script;
@@ -128,7 +128,7 @@ fn attempts_at_a_task_are_played() {
 fn a_playground_must_respond_to_its_faults() {
     let mut lesson = edited_example("", "");
     lesson.steps[3].playground.as_mut().unwrap().rules.targets = vec!["C1".to_owned()];
-    lesson.steps[3].playground.as_mut().unwrap().rules.budget.retain(|(fault, _)| *fault == Fault::Crash);
+    lesson.steps[3].playground.as_mut().unwrap().rules.budget.retain(|(fault, _)| *fault == FaultMove::Crash);
     lesson.set.iter_mut().filter(|it| it.knob == "clients").for_each(|it| "1".clone_into(&mut it.value));
     let report = Checker::new(lesson).only_step(3).finish();
     assert!(report.failures().any(|it| it.detail.contains("visible consequence within 5 s")), "{report}");

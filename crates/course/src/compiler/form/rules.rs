@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::{KnobsForm, OrderedMap, SpannedText};
-use crate::lesson::{Fault, RepairOutcome};
+use crate::lesson::{FaultMove, RepairOutcome};
 
 /// The `task` block: turns the step's goal into an open task, in which time stands still and any legal move is accepted.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
@@ -21,7 +21,7 @@ pub(in crate::compiler) struct TaskForm {
     /// The kinds of timer that the learner may let run out, each with a label. Those with an empty one count as timeouts.
     pub timers: OrderedMap,
     /// The number of times that each fault may be injected, such as `{drop: 1, reboot: 1}`.
-    pub budget: BTreeMap<Fault, u8>,
+    pub budget: BTreeMap<FaultMove, u8>,
     /// The machines that can fail. Defaults to all visible servers.
     pub targets: Vec<SpannedText>,
     /// The offsets that a clock can be dragged to, such as `[-5s, 0s, 5s]`.
@@ -64,7 +64,7 @@ pub(in crate::compiler) struct RequestForm {
 #[serde(deny_unknown_fields, default)]
 pub(in crate::compiler) struct PlaygroundForm {
     /// The faults that have handles.
-    pub faults: Vec<Fault>,
+    pub faults: Vec<FaultMove>,
     /// The requests that clients can make.
     pub requests: Vec<RequestForm>,
     /// The kinds of timer that the learner may let run out, each with a label.
@@ -105,7 +105,7 @@ pub(in crate::compiler) struct RepairForm {
     pub job: Option<JobForm>,
     /// Replaces the task's budget in the search for other attacks.
     #[serde(default)]
-    pub budget: BTreeMap<Fault, u8>,
+    pub budget: BTreeMap<FaultMove, u8>,
 }
 
 /// A repair.
