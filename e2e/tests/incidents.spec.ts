@@ -24,7 +24,7 @@ const turnPage = (page: Page) =>
 
 /** Returns the width of the first line of the chart, in SVG user units. */
 const chartedWidth = (page: Page) =>
-  page.locator('.live-chart > svg .chart-line:not([data-hue="dim"])').first().evaluate((line: SVGPathElement) => line.getBBox().width);
+  page.locator('.live-chart > svg .chart-line').first().evaluate((line: SVGPathElement) => line.getBBox().width);
 
 test('an incident replays with and without its fix @desktop @phone', async ({ page, player }) => {
   await player.openHome();

@@ -29,19 +29,17 @@ test('a machine can be tapped on its card or in the figure', async ({ player }) 
 });
 
 test('the chart shows two series side by side', async ({ page, player }) => {
-  // The course has no such chart, so replace the first step's playground with a run that shows Little's law.
-  const set = [{ knob: 'users.rate', value: '0.8' }, { knob: 'latency', value: 'constant 0ms' }];
   await extendFirstStep(page, {
     playground: undefined,
     goals: undefined,
-    stage: { settings: { set }, before: 'run 3000s', script: 'run 60s' },
-    chart: { title: 'Requests', of: 'response time', shows: 'little', names: ['Rate × latency'], also: [{ label: 'Counted', metric: 'requests' }] },
+    stage: { settings: { set: [{ knob: 'users.rate', value: '0.8' }] }, script: 'run 60s' },
+    chart: { title: 'Requests', of: 'response time', shows: 'count', names: ['Answered'], also: [{ label: 'Sent', metric: 'requests' }] },
   });
   await player.openLesson('queueing');
   await player.skipToOutcome();
   const chart = player.stage.getByRole('figure');
-  await expect(chart).toContainText(/Rate × latency 2\.\d/);
-  await expect(chart).toContainText(/Counted 2\.\d/);
+  await expect(chart).toContainText(/Answered [1-9]/);
+  await expect(chart).toContainText(/Sent [1-9]/);
 });
 
 test('a multi-tier service can be configured, measured and crashed in the sandbox', async ({ page, player }) => {

@@ -3,9 +3,8 @@
 mod figure;
 
 use faultline_course::{Chart, Statistic, XAxis};
-use faultline_model::{format, sort_by};
+use faultline_model::format;
 use faultline_player::player::Player;
-use faultline_player::runner::Phase;
 use faultline_sim::Timeline;
 
 use super::player::LessonPlayer;
@@ -54,37 +53,13 @@ fn rate(samples: &[Sample], end: f64) -> f64 {
 fn summarize(chart: &Chart, samples: &[Sample]) -> Option<f64> {
     let count = samples.len() as f64;
     let sum = || samples.iter().map(|(_, value)| value).sum::<f64>();
-    let above = |limit: f64| samples.iter().filter(|(_, value)| *value > limit).count() as f64;
     match chart.statistic {
         Statistic::Count => Some(count),
         Statistic::Rate => Some(samples.last().map_or(0.0, |(at, _)| rate(samples, *at))),
         _ if samples.is_empty() => None,
-        Statistic::Share => Some(above(chart.above.map_or(0.0, |above| above.0 as f64)) / count),
         Statistic::Mean | Statistic::Each => Some(sum() / count),
-        Statistic::P90 => {
-            let mut sorted = samples.to_vec();
-            sort_by(&mut sorted, |a, b| a.1.total_cmp(&b.1));
-            Some(sorted[(samples.len() * 9).div_ceil(10) - 1].1)
-        }
-        // Little's law: throughput (count / elapsed time) times mean latency (sum / count).
-        Statistic::Little => Some(sum() / samples.last()?.0.max(1.0)),
         Statistic::Value => samples.last().map(|(_, value)| *value),
     }
-}
-
-/// Integrates the number of requests in the system. Returns a sample for each arrival and departure, with the
-/// area under that curve since the previous one.
-fn occupancy(arrivals: &[Sample], departures: &[Sample]) -> Vec<Sample> {
-    let mut changes: Vec<_> = arrivals.iter().map(|&(at, _)| (at, 1.0)).collect();
-    changes.extend(departures.iter().map(|&(at, _)| (at, -1.0)));
-    sort_by(&mut changes, |a, b| a.0.total_cmp(&b.0));
-    let (mut since, mut in_system) = (0.0, 0.0);
-    let integrate = |(at, change): Sample| {
-        let area = in_system * (at - since);
-        (since, in_system) = (at, in_system + change);
-        (at, area)
-    };
-    changes.into_iter().map(integrate).collect()
 }
 
 /// Returns the time axis for [`time_series`], given the times at which the run's record and the step begin. A rate or
@@ -130,7 +105,7 @@ fn time_series(chart: &Chart, name: &str, samples: &[Sample], [from, now, until]
             let points = times.map(|at| (x_scale.position(at), rate(samples, at))).collect();
             return Series { name: name.to_owned(), points, summary: Some(rate(samples, now)) };
         }
-        Statistic::Mean | Statistic::P90 | Statistic::Little | Statistic::Share => {
+        Statistic::Mean => {
             let up_to = |end: f64| &samples[..samples.partition_point(|(at, _)| *at <= end)];
             let ends = (1..=BUCKETS).map(|number| from + bucket_us * number as f64);
             let reached = ends.filter(|end| samples.last().is_some_and(|(last, _)| *end <= last + bucket_us));
@@ -152,9 +127,7 @@ fn dial_position(index: usize, count: usize) -> f64 {
 fn format_value(chart: &Chart, value: f64) -> String {
     let round = |value: f64| value.round_ties_even() as i64;
     match chart.statistic {
-        Statistic::Share => format!("{} %", round(value * 100.0)),
         Statistic::Count | Statistic::Rate => round(value).to_string(),
-        Statistic::Little => format!("{}.{}", round(value * 10.0) / 10, round(value * 10.0) % 10),
         // Lessons state annual downtime in hours, so this doesn't switch to days.
         _ if value >= 7_200e6 => tr!("{count} hours", count = round(value / 3_600e6)),
         _ if value >= 120e6 => tr!("{count} minutes", count = round(value / 60e6)),
@@ -164,7 +137,7 @@ fn format_value(chart: &Chart, value: f64) -> String {
 
 /// The chart of the current step, with its title and legend.
 #[component]
-pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl IntoView {
+pub fn LiveChart(player: LessonPlayer, chart: Chart) -> impl IntoView {
     let session = player.session();
     // The result for each dial value that the learner has tried.
     let dial_results = StoredValue::new(Vec::<(usize, f64)>::new());
@@ -220,12 +193,11 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl
             .unwrap_or_default();
         for extra in &spec.extra_series {
             let other = staged_samples(&extra.metric);
-            let other = if spec.statistic == Statistic::Little { occupancy(&other, &values) } else { other };
             series.push(time_series(&spec, &extra.label, &other, axis));
         }
         series
     });
-    figure::figure(chart, series, labels, phase)
+    figure::figure(chart, series, labels)
 }
 
 #[cfg(test)]
@@ -243,15 +215,7 @@ mod tests {
             x_axis: XAxis::Time,
             names: vec!["You".to_owned()],
             extra_series: vec![],
-            formula: vec![],
         }
-    }
-
-    #[test]
-    fn p90_uses_nearest_rank() {
-        let values: Vec<_> = (1..=20).map(|number| (f64::from(number), f64::from(21 - number))).collect();
-        assert_eq!(summarize(&chart(Statistic::P90), &values), Some(18.0));
-        assert_eq!(summarize(&chart(Statistic::P90), &values[..1]), Some(20.0));
     }
 
     #[test]
@@ -268,20 +232,6 @@ mod tests {
     }
 
     #[test]
-    fn littles_law_holds_once_the_system_is_empty() {
-        let (arrivals, departures) = ([(0.0, 1.0), (2.0, 1.0)], [(6.0, 6.0), (10.0, 8.0)]);
-        let in_system = |values: &[Sample]| summarize(&chart(Statistic::Little), values);
-        assert_eq!(
-            (in_system(&departures), in_system(&occupancy(&arrivals, &departures))),
-            (Some(1.4), Some(1.4))
-        );
-        assert!(
-            in_system(&departures[..1]) < in_system(&occupancy(&arrivals, &departures[..1])),
-            "one request hasn't completed"
-        );
-    }
-
-    #[test]
     fn series_reflect_samples_so_far() {
         let values = [(0.0, 2_000.0), (40.0, 4_000.0), (80.0, 9_000.0)];
         let series = |statistic| time_series(&chart(statistic), "You", &values, [0.0, 80.0, 160.0]);
@@ -290,8 +240,6 @@ mod tests {
         assert!(mean.points.iter().all(|(x, _)| *x <= 41.0), "the line should end at the last sample");
         assert_eq!(series(Statistic::Each).points[1], (20.0, 4_000.0));
         assert_eq!(series(Statistic::Count).points.iter().map(|(_, count)| count).sum::<f64>(), 3.0);
-        let share = series(Statistic::Share);
-        assert_eq!(format_value(&chart(Statistic::Share), share.summary.unwrap()), "67 %");
         let late = time_series(&chart(Statistic::Count), "You", &values, [50.0, 80.0, 160.0]);
         assert_eq!(late.summary, Some(1.0), "setup samples shouldn't be counted");
         let durations =

@@ -43,8 +43,8 @@ chunk! {
     }
 }
 chunk! {
-    figures: pub fn show_chart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> LazyPane {
-        Rc::new(move || view! { <LiveChart player chart=chart.clone() phase/> })
+    figures: pub fn show_chart(player: LessonPlayer, chart: Chart) -> LazyPane {
+        Rc::new(move || view! { <LiveChart player chart=chart.clone()/> })
     }
 }
 
@@ -116,7 +116,7 @@ pub fn mount_chart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> im
     move || {
         let container: web_sys::Element = player.session().chart.get().filter(|_| answered.get())?.into();
         Some(
-            view! { <Portal mount=container>{lazy(tr!("The chart"), move || show_chart(player, chart.get_value(), phase))}</Portal> },
+            view! { <Portal mount=container>{lazy(tr!("The chart"), move || show_chart(player, chart.get_value()))}</Portal> },
         )
     }
 }

@@ -1,7 +1,6 @@
 //! The view of a step's chart: a legend with each series' current value, and a plot.
 
 use faultline_course::{Chart, Statistic};
-use faultline_player::runner::Phase;
 
 use super::{BUCKETS, Series, dial_position, format_value};
 use crate::ui::plot::{self, Axes, Domain, Layout, Margins, Mark, Plot, Style, Track};
@@ -15,16 +14,10 @@ const TOP_MARGIN: f64 = 24.0;
 const LABEL_HEIGHT: f64 = 18.0;
 /// The top of the y-axis as a multiple of the chart's limit, so that the scale holds still until it's well exceeded.
 const LIMIT_HEADROOM: f64 = 1.4;
-const THEORY: Style = Style { mark: Mark::Line, hue: "dim", dashes: "4 4" };
 
 /// Renders a chart. `labels` are the dial's values if they form the x-axis, and empty otherwise. With
 /// labels, a chart takes the full width of a phone.
-pub(super) fn figure(
-    chart: Chart,
-    series: Memo<Vec<Series>>,
-    labels: Vec<String>,
-    phase: Memo<Phase>,
-) -> impl IntoView {
+pub(super) fn figure(chart: Chart, series: Memo<Vec<Series>>, labels: Vec<String>) -> impl IntoView {
     let (large, max_count) = (!labels.is_empty(), StoredValue::new(0.0));
     // Runs are compared by one number each, so they get bars instead of a plot.
     let bars = chart.names.len() > 1;
@@ -41,9 +34,6 @@ pub(super) fn figure(
     };
     let hue = move |index: usize| *hues.get(index).unwrap_or(&"accent");
     let (title, chart) = (chart.title.clone(), StoredValue::new(chart));
-    // The theoretical curve would give away the answer, so it appears only once the step is done.
-    let formula =
-        move || if phase.get() == Phase::Done { chart.read_value().formula.clone() } else { vec![] };
     let legend = move || {
         let series = series.read();
         let track =
@@ -58,15 +48,13 @@ pub(super) fn figure(
                 view! { <span>{series.name.clone()}</span>{bar}" "<b>{value}</b> },
             )
         };
-        let theory = (!formula().is_empty())
-            .then(|| (THEORY, view! { <span class="theory">{tr!("In theory")}</span> }));
-        plot::legend(series.iter().enumerate().map(entry).chain(theory).collect())
+        plot::legend(series.iter().enumerate().map(entry).collect())
     };
     view! {
         <figure class="live-chart" class:large=large class:bars=bars>
             <figcaption>{title}</figcaption>
             {legend}
-            {move || (!bars).then(|| drawing(&chart.read_value(), &series.read(), &hue, &labels, &formula(), max_count))}
+            {move || (!bars).then(|| drawing(&chart.read_value(), &series.read(), &hue, &labels, max_count))}
         </figure>
     }
 }
@@ -85,14 +73,12 @@ fn drawing(
     series: &[Series],
     hue: &dyn Fn(usize) -> &'static str,
     labels: &[String],
-    formula: &[f64],
     max_count: StoredValue<f64>,
 ) -> View {
-    let values = series.iter().flat_map(|series| &series.points).map(|(_, y)| y).chain(&chart.formula);
-    let limit = chart.above.filter(|_| chart.statistic != Statistic::Share).map(|limit| limit.0 as f64);
+    let values = series.iter().flat_map(|series| &series.points).map(|(_, y)| y);
+    let limit = chart.above.map(|limit| limit.0 as f64);
     let max = values.copied().fold(limit.map_or(1.0, |limit| limit * LIMIT_HEADROOM), f64::max);
     let max = match chart.statistic {
-        Statistic::Share => 1.0,
         Statistic::Count | Statistic::Rate => {
             max_count.update_value(|max_count| *max_count = max_count.max(max));
             max_count.get_value()
@@ -104,8 +90,7 @@ fn drawing(
     let (x, y) = (Domain::Linear(0.0, BUCKETS as f64), Domain::Linear(0.0, max));
     let layout = Layout { width: WIDTH, margins, lanes: 1, lane_height: HEIGHT, x, y, snap: false };
     let (mark, dial_x) = (mark(chart, labels), |index| dial_position(index, labels.len()));
-    let theory = formula.iter().take(labels.len()).enumerate().map(|(index, &value)| (dial_x(index), value));
-    let mut layers = vec![plot::Series { style: THEORY, points: theory.collect(), heading: None }];
+    let mut layers = vec![];
     for (index, series) in series.iter().enumerate().rev() {
         for mark in std::iter::once(mark).chain((!labels.is_empty()).then_some(Mark::Dots)) {
             layers.push(plot::Series {

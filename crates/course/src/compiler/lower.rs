@@ -411,15 +411,7 @@ impl BlockContext<'_> {
     }
 
     pub fn chart(&self, form: ChartForm) -> CompileResult<Chart> {
-        let parse_quantity = |text: &String| match text.strip_suffix('%').map(str::parse::<f64>) {
-            Some(Ok(percent @ 0.0..=100.0)) => Ok(percent / 100.0),
-            _ => text
-                .parse::<u32>()
-                .map(f64::from)
-                .or_else(|_| self.duration(text).map(|duration| duration.0 as f64)),
-        };
         Ok(Chart {
-            formula: form.formula.iter().map(parse_quantity).collect::<CompileResult<_>>()?,
             extra_series: form
                 .also
                 .0

@@ -13,7 +13,7 @@ pub struct Chart {
     pub metric: String,
     #[serde(rename = "shows")]
     pub statistic: Statistic,
-    /// The threshold for [`Statistic::Share`]. With any other statistic, a limit that is drawn as a line.
+    /// A limit that is drawn as a line.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub above: Option<Duration>,
     #[serde(rename = "across")]
@@ -26,9 +26,6 @@ pub struct Chart {
     #[serde(rename = "also")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub extra_series: Vec<ExtraSeries>,
-    /// The theoretical result for each dial value: microseconds, a count, or a fraction from 0 to 1.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub formula: Vec<f64>,
 }
 
 /// A metric that a chart plots beside its main one.
@@ -45,19 +42,12 @@ pub struct ExtraSeries {
 pub enum Statistic {
     /// The running mean.
     Mean,
-    /// The running 90th percentile.
-    P90,
-    /// Little's law: arrival rate times mean response time. The additional series holds the arrivals and is
-    /// drawn as the mean number of requests in the system.
-    Little,
     /// One dot per sample.
     Each,
     /// The number of samples per time window or, with a dial on the x-axis, in total.
     Count,
     /// The number of samples in the last second. The time axis scrolls, which suits a run without an end.
     Rate,
-    /// The fraction of samples above a threshold.
-    Share,
     /// The value as reported by the protocol.
     Value,
 }

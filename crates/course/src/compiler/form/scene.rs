@@ -123,9 +123,9 @@ pub(in crate::compiler) struct ChartForm {
     pub title: String,
     /// The name of the metric, or a prefix of it, such as `response time`.
     pub of: String,
-    /// The statistic to plot, such as `mean`, `p90`, `each`, `count` or `share`.
+    /// The statistic to plot, such as `mean`, `each` or `rate`.
     pub shows: Statistic,
-    /// The threshold for `share`, such as `100ms`. With any other statistic, a limit that is drawn as a line.
+    /// A limit that is drawn as a line, such as `100ms`.
     pub above: Option<String>,
     /// The x-axis: time, or the values of the step's dial.
     #[serde(default)]
@@ -136,9 +136,6 @@ pub(in crate::compiler) struct ChartForm {
     /// Additional metrics of the same run, each with a label, such as `{Arrivals: requests}`.
     #[serde(default)]
     pub also: OrderedMap,
-    /// The theoretical result for each dial value, such as `[2s, 5s]` or `[1%, 9.6%]`.
-    #[serde(default)]
-    pub formula: Vec<String>,
 }
 
 /// The `outcome` block: the rules for the banner. At each event, the first rule that applies is displayed.
