@@ -1,4 +1,4 @@
-//! Checks on the learner's hands: a lesson's shape, the search of each open task, the outcome of each repair, and random play.
+//! Checks on interaction: a lesson's shape, the search of each open task, the outcome of each repair, and random play.
 
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ pub(super) fn check_shape(lesson: &Lesson, report: &mut Report) {
         format!("{listed} of {} steps are answered from a list, and {watched} only watched", steps.len());
     let is_balanced = listed <= MAX_LIST_STEPS && 2 * (listed + watched) <= steps.len();
     report.record(
-        LessonCheck::HandsComeFirst,
+        LessonCheck::StepsAreInteractive,
         "the lesson",
         if is_balanced { Ok(summary) } else { Err(summary) },
     );
@@ -39,10 +39,10 @@ pub(super) fn check_shape(lesson: &Lesson, report: &mut Report) {
         true => Ok("ends with a playground".to_owned()),
         false => Err("expected a `playground` with dares".to_owned()),
     };
-    report.record(LessonCheck::HandsComeFirst, "the last step", ending);
+    report.record(LessonCheck::StepsAreInteractive, "the last step", ending);
     for index in 1..steps.len() {
         report.record(
-            LessonCheck::HandsComeFirst,
+            LessonCheck::StepsAreInteractive,
             &step_subject(lesson, index),
             check_continuity(lesson, index),
         );

@@ -10,7 +10,7 @@
 mod answers;
 mod execution;
 pub mod frames;
-mod hands;
+mod interaction;
 mod language;
 mod ordering;
 mod play;
@@ -41,12 +41,10 @@ pub enum LessonCheck {
     /// is exhaustive.
     GoalsCanBeReached,
     /// Each repair has the outcome that it claims, and both sides of each contrast meet their expectations.
-    #[serde(rename = "mended-resists")]
     FixesHold,
     /// Each step loads, reaches its outcome, and has the same digest after rewinding and replaying.
     StepsAreReversible,
     /// Every note appears, runs play at a watchable length, and runs on the summary map can be evaluated.
-    #[serde(rename = "stories-are-told")]
     RunsAreWatchable,
     /// At every pause and outcome, at each standard window size, nothing overlaps, is clipped or is too small,
     /// and no color is unexplained.
@@ -57,7 +55,7 @@ pub enum LessonCheck {
     TasksNeedThought,
     /// A lesson ends with a playground, at least half of the steps are played on the stage, at most two are answered from a
     /// list, and machines keep their color and their place unless a step says otherwise.
-    HandsComeFirst,
+    StepsAreInteractive,
     /// Random taps, drags and undos in an open task or a playground all get a response, and lead to legible frames with a
     /// truthful verdict.
     AnyPlayWorks,
@@ -67,15 +65,12 @@ pub enum LessonCheck {
     LanguageIsPlain,
     /// Each term in the summary appears in the visible text, and terms from later lessons link to their
     /// definitions.
-    #[serde(rename = "words-are-introduced")]
     TermsAreIntroduced,
     /// Word, step and question counts are within limits, and the stated duration is accurate.
-    #[serde(rename = "sizes-are-kept")]
     SizesAreWithinLimits,
     /// Quoted numbers match the reference table and don't overstate how well they were verified.
     NumbersAreSourced,
     /// Every fault that a run uses is on the lesson's palette.
-    #[serde(rename = "tools-are-offered")]
     FaultsAreOnPalette,
     /// Each run has the same digest when repeated and when restored from its link.
     ReplaysAreIdentical,
@@ -92,7 +87,7 @@ impl LessonCheck {
         LessonCheck::FramesAreLegible,
         LessonCheck::OutcomesAreShown,
         LessonCheck::TasksNeedThought,
-        LessonCheck::HandsComeFirst,
+        LessonCheck::StepsAreInteractive,
         LessonCheck::AnyPlayWorks,
         LessonCheck::NumbersAscend,
         LessonCheck::LanguageIsPlain,
@@ -126,7 +121,7 @@ impl LessonCheck {
             LessonCheck::FramesAreLegible => "frames have no layout defects",
             LessonCheck::OutcomesAreShown => "every run ends with a banner that agrees with it",
             LessonCheck::TasksNeedThought => "tasks can't be won without thought",
-            LessonCheck::HandsComeFirst => "steps are played on one scene",
+            LessonCheck::StepsAreInteractive => "steps are played on one scene",
             LessonCheck::AnyPlayWorks => "random play gets responses, verdicts and legible frames",
             LessonCheck::NumbersAscend => "numeric options ascend",
             LessonCheck::LanguageIsPlain => "text is free of code-like notation",
@@ -142,15 +137,12 @@ impl LessonCheck {
 /// The result of applying one check to one part of a lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
-    #[serde(rename = "gate")]
     pub check: LessonCheck,
     /// The part of the lesson that was checked.
-    #[serde(rename = "what")]
     pub subject: String,
     /// Whether the check passed.
     pub passed: bool,
     /// The observed result, or the reason for the failure.
-    #[serde(rename = "why")]
     pub detail: String,
 }
 
@@ -158,10 +150,8 @@ pub struct Finding {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unchecked {
     /// The part of the lesson that makes the claim.
-    #[serde(rename = "what")]
     pub subject: String,
     /// The claim, and what it would take to check it.
-    #[serde(rename = "why")]
     pub detail: String,
 }
 
@@ -362,12 +352,12 @@ impl Checker {
                 rehearsals.push(Rehearsal { stills: vec![], ..rehearsal.unwrap_or_default() });
             }
             Some(Task::Quiz(question)) => staging::check_quiz_run(lesson, question, report),
-            Some(Task::Searches(step)) => hands::check_step(lesson, step, report),
-            Some(Task::RandomPlay(step)) => hands::check_play(lesson, step, *play_percent, report),
+            Some(Task::Searches(step)) => interaction::check_step(lesson, step, report),
+            Some(Task::RandomPlay(step)) => interaction::check_play(lesson, step, *play_percent, report),
             Some(Task::Text) => {
                 language::check_language(lesson, rehearsals, report);
                 answers::check_answers(lesson, report);
-                hands::check_shape(lesson, report);
+                interaction::check_shape(lesson, report);
                 text::check_sizes(lesson, report);
                 text::check_numbers(lesson, report);
             }
