@@ -1,4 +1,4 @@
-//! The nodes of a run, the programs they execute, and the cache of handler calls.
+//! The nodes of a run, the program they execute, and the cache of handler calls.
 //!
 //! A handler is a pure function of its node's state, disk and input, and sometimes of the clock and a random seed.
 //! A search makes the same few calls over and over, so nearly all of them are answered without running JavaScript.
@@ -133,7 +133,6 @@ pub(crate) fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
 /// The constant part of a node.
 pub(crate) struct Peer {
     pub member: Member,
-    pub program: Rc<Program>,
     pub neighbors: Vec<NodeId>,
     /// The constant fields of the `node` object, as JSON.
     identity: String,
@@ -145,6 +144,8 @@ pub(crate) struct Cluster {
     pub key: u64,
     pub workload: &'static dyn Workload,
     pub peers: Vec<Peer>,
+    /// The learner's module, which every node runs.
+    pub program: Rc<Program>,
     /// The modules whose `invariant` is checked, and whether each is the learner's.
     pub invariants: Vec<(Rc<Program>, bool)>,
 }
@@ -182,8 +183,7 @@ impl Cluster {
                 "peers": names(&ids().filter(|&other| other != id).collect::<Vec<_>>()),
                 "neighbors": names(&neighbors),
             });
-            let program = member.service.map_or_else(|| Rc::clone(&learner), Program::load);
-            Peer { member: member.clone(), program, neighbors, identity: Value::from(identity).text().into() }
+            Peer { member: member.clone(), neighbors, identity: Value::from(identity).text().into() }
         };
         let peers: Vec<Peer> = ids().zip(&members).map(peer).collect();
 
@@ -192,6 +192,7 @@ impl Cluster {
             (!config.invariant.trim().is_empty()).then(|| (Program::load(&config.invariant), false));
         Cluster {
             key: stable_hash(&(learner.key, config.workload.name(), config.topology, peers.len())),
+            program: learner,
             workload: config.workload,
             peers,
             invariants: own.into_iter().chain(separate).collect(),
@@ -255,7 +256,7 @@ impl Cluster {
         seed: Option<u64>,
     ) -> (Rc<Outcome>, usize) {
         let Invocation { node, handler, state, disk, input, sender } = invocation;
-        let Peer { program, identity, .. } = self.peer(node);
+        let (program, identity) = (&self.program, &self.peer(node).identity);
         let (src, msg_id) = match sender {
             Sender::Nobody => (String::new(), String::new()),
             Sender::Node(from) => (self.peer(from).member.name.clone(), String::new()),

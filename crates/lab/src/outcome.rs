@@ -55,12 +55,9 @@ impl Outcome {
         name: &str,
         response: Result<String, CodeError>,
     ) -> Outcome {
-        let peer = cluster.peer(node);
-        let is_service = peer.member.service.is_some();
-        let handler = peer.program.export(name).cloned();
-        let handler = handler.map(|it| Handler { lines: it.lines.filter(|_| !is_service), ..it });
+        let handler = cluster.program.export(name).cloned();
         let mut outcome = Outcome { handler, ..Outcome::default() };
-        let parser = Parser { cluster, node, is_service };
+        let parser = Parser { cluster, node };
         match response {
             Ok(response) => response.lines().for_each(|line| parser.read_line(line, &mut outcome)),
             // An interrupted call doesn't say whether it read the clock.
@@ -68,7 +65,7 @@ impl Outcome {
         }
         if let Some(error) = &mut outcome.error {
             let first_line = outcome.handler.as_ref().and_then(Handler::first_line);
-            error.line = error.line.or(first_line).filter(|_| !is_service);
+            error.line = error.line.or(first_line);
             outcome.effects.clear();
             outcome.state = None;
         }
@@ -79,7 +76,6 @@ impl Outcome {
 struct Parser<'a> {
     cluster: &'a Cluster,
     node: NodeId,
-    is_service: bool,
 }
 
 /// Decodes a JSON string.
@@ -104,7 +100,7 @@ impl Parser<'_> {
             _ => {
                 let mut fields = rest.split('\t');
                 let [line, a, b, c] = std::array::from_fn(|_| fields.next().unwrap_or_default());
-                let line = line.parse().ok().filter(|&line| line > 0 && !self.is_service);
+                let line = line.parse().ok().filter(|&line| line > 0);
                 match self.effect(kind, [a, b, c], line) {
                     Ok(effect) => outcome.effects.push((effect, line)),
                     Err(message) => outcome.error = Some(CodeError::new(ErrorKind::Misuse, message, line)),
@@ -117,7 +113,7 @@ impl Parser<'_> {
         Ok(match (kind, fields) {
             ("send", [dest, body, _]) => {
                 let (to, body) = (self.destination(&unquote(dest))?, Value::from_canonical(body));
-                Effect::Send(to, Message { kind: self.handler_name(to, body.kind())?, body, line })
+                Effect::Send(to, Message { kind: self.handler_name(body.kind())?, body, line })
             }
             ("reply", [client, ..]) if client != client_name(self.node) => {
                 return Err(tr!(
@@ -160,24 +156,19 @@ impl Parser<'_> {
     }
 
     fn timer(&self, name: &str, data: &str) -> Result<Timer, String> {
-        let name = self.handler_name(self.node, &unquote(name))?;
+        let name = self.handler_name(&unquote(name))?;
         Ok(Timer { name, data: (!data.is_empty()).then(|| Value::from_canonical(data)) })
     }
 
-    /// Checks that `node` has a handler for a message type or a timer, and interns its name.
-    fn handler_name(&self, node: NodeId, name: &str) -> Result<&'static str, String> {
-        let peer = self.cluster.peer(node);
+    /// Checks that the program has a handler for a message type or a timer, and interns its name.
+    fn handler_name(&self, name: &str) -> Result<&'static str, String> {
+        let program = &self.cluster.program;
         if matches!(name, "init" | "invariant") {
             return Err(tr!("`{name}` is reserved. Choose another name for this message or timer"));
         }
-        if peer.program.export(name).is_none() {
-            let exports = peer.program.exports().iter().map(|handler| &*handler.name);
-            return Err(match peer.member.service {
-                Some(_) => tr!("{node} doesn’t understand this type of message", node = peer.member.name),
-                // The other node reports its own error, which is the more useful one.
-                None if peer.program.handlers.is_err() => return Ok("message"),
-                None => missing_handler(name, exports),
-            });
+        if program.export(name).is_none() {
+            let exports = program.exports().iter().map(|handler| &*handler.name);
+            return Err(missing_handler(name, exports));
         }
         KINDS.intern(name).ok_or_else(|| match name.len() {
             0..=MAX_NAME_BYTES => {

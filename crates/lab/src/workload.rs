@@ -170,26 +170,18 @@ pub struct Member {
     pub role: &'static str,
     /// The drawing on the stage.
     pub body: Body,
-    /// JavaScript that the node runs instead of the learner's code, for a service that the exercise provides.
-    pub service: Option<&'static str>,
 }
 
 impl Member {
     /// Creates a server that runs the learner's code.
     pub fn new(name: impl Into<String>, role: &'static str) -> Member {
-        Member { name: name.into(), role, body: Body::Server, service: None }
+        Member { name: name.into(), role, body: Body::Server }
     }
 
     /// Sets the drawing.
     #[must_use]
     pub fn body(self, body: Body) -> Member {
         Member { body, ..self }
-    }
-
-    /// Makes the node run `source` instead of the learner's code.
-    #[must_use]
-    pub fn service(self, source: &'static str) -> Member {
-        Member { service: Some(source), ..self }
     }
 }
 

@@ -90,9 +90,8 @@ fn check_range(name: &str, value: u64, min: u64, max: u64) -> Result<(), String>
 impl Plan {
     fn new(exercise: &Exercise, stage: &Stage, roster: &Roster) -> Result<Plan, String> {
         let operations = if stage.operations.is_empty() { &exercise.operations } else { &stage.operations };
-        let learners = || roster.members().filter(|(_, member)| member.service.is_none());
         let targets = match stage.targets.as_slice() {
-            [] => learners().map(|(node, _)| node).collect(),
+            [] => roster.members().map(|(node, _)| node).collect(),
             names => names.iter().map(|name| roster.node(name)).collect::<Result<_, _>>()?,
         };
         let script = |(number, text): (u32, &String)| {
