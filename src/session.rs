@@ -28,8 +28,8 @@ use faultline_player::player::Input;
 use faultline_player::runner::Screen;
 use faultline_scene::{Drag, Staging};
 use faultline_sim::{
-    Action, BranchView, Event, Narration, NodeView, Operation, OutlineRow, Plan, PlanChange, PlanError, Run,
-    Scenario, Timeline, Tree, WorldView, export, outline, perform,
+    Action, BranchView, Event, Narration, NodeView, Operation, OutlineRow, Run, Scenario, Timeline, Tree,
+    WorldView, export, outline, perform,
 };
 pub use lesson::{AnswerStatus, GoalStatus, LessonStatus, StageConfig, StepDirection};
 pub use lost_messages::{LostMessage, progress};
@@ -561,46 +561,6 @@ impl Session {
                 Ok(true)
             }
         }
-    }
-
-    /// Edits the plan. An edit that affects past events creates a branch just before them.
-    pub fn edit_plan(
-        self,
-        edit: impl FnOnce(&mut Timeline) -> Result<PlanChange, PlanError>,
-    ) -> Result<PlanChange, SessionError> {
-        self.check_unlocked()?;
-        let displayed = self.display_time.get_untracked();
-        let change = self.with_engine(|engine| {
-            let Some(timeline) = &mut engine.timeline else {
-                return Err(SessionError::no_run());
-            };
-            let change = edit(timeline)?;
-            let cursor = timeline.cursor();
-            engine.events_changed = true;
-            if change.previous_branch.is_some() {
-                engine.seek(cursor);
-            }
-            Ok(change)
-        })?;
-        if change.previous_branch.is_some() {
-            self.playing.set(false);
-        }
-        self.publish_and_sync_time();
-        // Keep the displayed time unless the new plan schedules an event before it.
-        let due = self.snapshot.with_untracked(|snapshot| snapshot.next_due);
-        if change.previous_branch.is_none() && due.is_none_or(|due| due.0 as f64 >= displayed) {
-            self.display_time.maybe_update(|time| {
-                let changed = displayed > *time;
-                *time = displayed.max(*time);
-                changed
-            });
-        }
-        Ok(change)
-    }
-
-    /// Replaces the entire plan.
-    pub fn set_plan(self, plan: Plan) -> Result<PlanChange, SessionError> {
-        self.edit_plan(|timeline| Ok(timeline.set_plan(plan)))
     }
 
     /// Returns the current screen of the lesson, or `None` on a page without one. Reactive.

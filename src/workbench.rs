@@ -4,6 +4,5 @@ pub mod charts;
 pub mod checks;
 pub mod history;
 pub mod inspector;
-pub mod plan;
 pub mod spacetime;
 pub mod transport;

@@ -49,14 +49,6 @@ export interface Link {
   dropped: string[];
 }
 
-export interface PlanEntry {
-  id: number;
-  at: number;
-  text: string;
-  state: 'pending' | 'done' | 'skipped';
-  event: number | null;
-}
-
 export interface View {
   time: number;
   event: number;
@@ -71,7 +63,6 @@ export interface View {
   workload: { text: string; issued: number; missed: number; finished: boolean } | null;
   /** Whether nodes can join and leave. */
   elastic: boolean;
-  plan: PlanEntry[];
 }
 
 export interface Branch {

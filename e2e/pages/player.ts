@@ -307,11 +307,6 @@ export class Player {
     return this.page.getByRole('dialog').locator('form');
   }
 
-  /** Returns the marker of a planned fault, identified by its script command. */
-  planMarker(line: string): Locator {
-    return this.page.getByRole('region', { name: 'Plan', exact: true }).getByRole('slider', { name: line, exact: true });
-  }
-
   async press(button: TransportButton) {
     await this.page.getByRole('button', { name: button, exact: true }).click();
   }

@@ -62,6 +62,16 @@ test('the sandbox, its sheets and its menus are accessible', { tag: '@everywhere
   await expectAccessible(page, 'an open form');
 });
 
+test('the workload form and submenus are accessible', { tag: '@everywhere' }, async ({ page, player }) => {
+  await player.openSandbox('raft', '?at=60');
+  if ((page.viewportSize()?.width ?? 0) < 700) await player.showPane('Stage');
+  await page.getByRole('button', { name: 'Workload', exact: true }).click();
+  await expectAccessible(page, 'workload');
+  await player.node('S1').press('Enter');
+  await player.menuItem('Disk').click();
+  await expectAccessible(page, 'disk');
+});
+
 test('the inspector’s tabs are accessible', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=60');
   await player.act({ crash: 'S2' });

@@ -291,13 +291,6 @@ test('embeds, handouts and SCORM packages restart with their answers', async ({ 
 });
 
 test('reloading a sandbox keeps the name and the plan of every branch', async ({ page, player }) => {
-  const plan = page.getByRole('region', { name: 'Plan', exact: true });
-  const addToPlan = async (time: string, command: string) => {
-    await plan.getByRole('button', { name: 'Add to the plan…', exact: true }).click();
-    await plan.getByLabel('Time', { exact: true }).fill(time);
-    await plan.getByLabel('Script command', { exact: true }).fill(command);
-    await plan.getByRole('button', { name: 'Add', exact: true }).click();
-  };
   const allBranches = async () => {
     const results: unknown[] = [await player.call('branches')];
     for (const branch of [0, 1, 2, 3]) {
@@ -308,13 +301,13 @@ test('reloading a sandbox keeps the name and the plan of every branch', async ({
     return results;
   };
   await player.openSandbox('raft');
-  await page.getByRole('button', { name: 'Plan', exact: true }).click();
-  await addToPlan('900s', 'crash S2');
+  await player.perform('plan at 900s crash S2');
   await player.call('step', 100);
   await player.call('seek', { event: 40 });
   await player.act({ crash: 'S1' });
   await player.call('step', 100);
-  await addToPlan('50ms', 'crash S3');
+  await player.call('seek', { event: 0 });
+  await player.perform('plan at 50ms crash S3');
   await player.call('step', 100);
   await player.call('fork');
 

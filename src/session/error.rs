@@ -29,11 +29,6 @@ impl From<ScenarioError> for SessionError {
 
 impl From<PlanError> for SessionError {
     fn from(error: PlanError) -> SessionError {
-        SessionError(match error {
-            // The input is a single line, so omit the position.
-            PlanError::Parse(error) if error.help.is_empty() => error.message,
-            PlanError::Parse(error) => format!("{}; {}", error.message, error.help),
-            other => other.to_string(),
-        })
+        SessionError(error.to_string())
     }
 }

@@ -19,8 +19,6 @@ use crate::session::Target;
 
 pub use bar::StageBar;
 pub use entries::shortcut_action;
-pub use fields::{Field, Preview, Values, to_sentence};
-pub use form_view::FormView;
 pub use menu::{Menu, has_actions, keep_focus_on_stage};
 pub use tools::{Tool, tool_panel};
 

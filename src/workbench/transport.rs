@@ -10,13 +10,11 @@ use crate::platform::page_url::Controls;
 use crate::session::{Session, Speed, use_session};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::workbench::plan::Planner;
 
 /// The playback controls. Embeds can request a subset with `controls`.
 #[component]
 pub fn Transport(#[prop(default = Controls::Full)] controls: Controls) -> impl IntoView {
     let full = controls == Controls::Full;
-    let plan = full.then(Planner::new);
     view! {
         <div class="trans" role="group" aria-label=tr!("Transport")>
             {full.then(|| view! { <Button icon=Icon::Start label=tr!("To the start") action=Session::seek_to_start/> })}
@@ -28,9 +26,7 @@ pub fn Transport(#[prop(default = Controls::Full)] controls: Controls) -> impl I
             <Position/>
             {full.then(|| view! { <SpeedMenu/> })}
             {full.then(|| view! { <ForkButton/> })}
-            {plan.map(Planner::button)}
         </div>
-        {plan.map(Planner::view)}
         {full.then(|| view! { <BranchTree/> })}
     }
 }
