@@ -21,7 +21,7 @@ export type SubmenuItem =
 export type TransportButton =
   | 'Play' | 'Pause' | 'One event forward' | 'One event back' | 'To the start' | 'To the end';
 
-export type Tab = 'State' | 'Messages' | 'Next' | 'Checks' | 'Events' | 'Why' | 'Charts';
+export type Tab = 'State' | 'Events' | 'Checks' | 'Charts';
 
 export class Player {
   readonly stage: Locator;

@@ -75,14 +75,14 @@ test('the workload form and submenus are accessible', { tag: '@everywhere' }, as
 test('the inspector’s tabs are accessible', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=60');
   await player.act({ crash: 'S2' });
-  for (const tab of ['Messages', 'Next', 'Checks', 'Events', 'Why', 'Charts'] as const) {
+  for (const tab of ['Events', 'Checks', 'Charts'] as const) {
     await player.inspect(tab);
     await expect(page.locator('.lazy[aria-busy]')).toHaveCount(0);
     await expectAccessible(page, tab, '.pane-inspector');
   }
 });
 
-test('the Logs, Trace and Compare views are accessible', { tag: '@everywhere' }, async ({ page, player }) => {
+test('the Compare view is accessible', { tag: '@everywhere' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=60');
   await player.act({ invoke: 'C1', operation: 'write x=1' });
   await player.act({ script: 'skew S2 -40ms' });
@@ -92,10 +92,8 @@ test('the Logs, Trace and Compare views are accessible', { tag: '@everywhere' },
   await player.act({ script: 'run 100ms' });
   const panes = page.getByRole('tablist', { name: 'Panes' });
   if (await panes.isVisible()) await player.showPane('Diagram');
-  for (const view of ['Logs', 'Trace', 'Compare']) {
-    await page.getByRole('tab', { name: view, exact: true }).click();
-    await expectAccessible(page, view, view === 'Logs' ? 'html' : '.pane-diagram');
-  }
+  await page.getByRole('tab', { name: 'Compare', exact: true }).click();
+  await expectAccessible(page, 'Compare');
 });
 
 test('violations, evidence and search results are accessible', { tag: '@everywhere' }, async ({ page, player }) => {

@@ -74,14 +74,12 @@ test('search finds a replayable violation without persist-vote, and none with it
   expect(atEvidence.event).toBeLessThan(end);
   expect(atEvidence.verdicts.find((verdict) => verdict.property === 'election-safety')?.holds).toBe(true);
   await expect(player.stage.getByRole('button', { name: /, in a violation$/ })).toHaveCount(2);
-  await page.getByRole('tab', { name: 'Logs' }).click();
-  await expect(page.locator('.log li.in-violation')).toHaveCount(1);
+  await expect((await player.inspect('Events')).locator('li.here')).toHaveClass(/in-violation/);
+  await player.inspect('Checks');
   await evidenceBar.getByRole('button', { name: `Back to event ${end}` }).click();
-  await expect(page.locator('.log li.in-violation')).toHaveCount(2);
   expect((await player.view()).event).toBe(end);
   await evidenceBar.getByRole('button', { name: 'Dismiss' }).click();
   await expect(evidenceBar).toHaveCount(0);
-  await page.getByRole('tab', { name: 'Space-time' }).click();
 
   await rule(page).check();
   await search(page).press('Enter');

@@ -23,7 +23,8 @@ test('the workbench has all contract names', { tag: '@core' }, async ({ page, pl
   await expect(player.speed).toBeVisible();
   await expect(player.branches).toBeAttached();
 
-  const tabs: Tab[] = ['State', 'Messages', 'Next', 'Checks', 'Events', 'Charts'];
+  const tabs: Tab[] = ['State', 'Events', 'Checks', 'Charts'];
+  await expect(page.getByRole('tab')).toHaveText([...tabs, 'Space-time', 'Compare']);
   for (const tab of tabs) await expect(await player.inspect(tab), tab).toBeVisible();
   await expect(page.getByRole('heading', { level: 1 })).toHaveCount(1);
   await expect(player.liveRegion).toHaveCount(1);

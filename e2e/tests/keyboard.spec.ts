@@ -124,7 +124,7 @@ test('tab lists and the timeline handle their own arrow keys', async ({ page, pl
   await player.openSandbox('raft', '?at=20');
   await player.inspector.getByRole('tab', { name: 'State' }).focus();
   await page.keyboard.press('ArrowRight');
-  await expect(player.inspector.getByRole('tab', { name: 'Messages' })).toBeFocused();
+  await expect(player.inspector.getByRole('tab', { name: 'Events' })).toBeFocused();
   expect((await player.view()).event).toBe(20);
   await player.timeline.focus();
   await page.keyboard.press('ArrowLeft');

@@ -132,7 +132,7 @@ test('markup in a client operation is escaped', async ({ page, player }) => {
   await page.getByLabel('Operation', { exact: true }).fill(operation);
   await page.getByRole('button', { name: 'Send', exact: true }).click();
   await player.call('step', 30);
-  for (const tab of ['State', 'Messages', 'Next', 'Checks', 'Events', 'Charts'] as const) await player.inspect(tab);
+  for (const tab of ['State', 'Events', 'Checks', 'Charts'] as const) await player.inspect(tab);
   await expect(page.locator('img[src="x"]')).toHaveCount(0);
   await expect(page.locator('[onerror]')).toHaveCount(0);
 });

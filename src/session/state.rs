@@ -97,24 +97,18 @@ impl Remark {
 pub enum LowerTab {
     /// The space-time diagram.
     Spacetime,
-    /// The nodes' logs.
-    Logs,
-    /// The trace of a client request.
-    Trace,
     /// Two branches side by side.
     Compare,
 }
 
 impl LowerTab {
     /// All tabs, in display order.
-    pub const ALL: [LowerTab; 4] = [LowerTab::Spacetime, LowerTab::Logs, LowerTab::Trace, LowerTab::Compare];
+    pub const ALL: [LowerTab; 2] = [LowerTab::Spacetime, LowerTab::Compare];
 
     /// Returns the tab's untranslated label.
     pub fn name(self) -> &'static str {
         match self {
             LowerTab::Spacetime => msg!("Space-time"),
-            LowerTab::Logs => msg!("Logs"),
-            LowerTab::Trace => msg!("Trace"),
             LowerTab::Compare => msg!("Compare"),
         }
     }

@@ -20,7 +20,6 @@ mod verdict_history;
 use std::rc::Rc;
 
 pub use budget::{BUDGETS, Budgets};
-pub use cards::Summary;
 pub use evidence::{Evidence, Highlights, Violation, use_evidence};
 use faultline_chunk::chunk;
 pub use search_panel::provide;

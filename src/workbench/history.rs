@@ -1,10 +1,8 @@
-//! The lower pane, whose tabs show the space-time diagram, node logs, request traces and branch comparisons.
+//! The lower pane, whose tabs show the space-time diagram and branch comparisons.
 
 mod branch_diagrams;
 mod compare;
-mod logs;
 mod order;
-mod waterfall;
 
 use std::rc::Rc;
 
@@ -17,8 +15,6 @@ use crate::ui::widgets::{LazyPane, Tabs, lazy};
 use crate::ui::*;
 use crate::workbench::spacetime::load_diagram;
 
-chunk! { panels: fn load_logs() -> LazyPane { Rc::new(|| view! { <logs::Logs/> }) } }
-chunk! { panels: fn load_trace() -> LazyPane { Rc::new(|| view! { <waterfall::Waterfall/> }) } }
 chunk! { panels: fn load_compare() -> LazyPane { Rc::new(|| view! { <compare::Compare/> }) } }
 
 chunk! { order: pub fn load_order() -> LazyPane { Rc::new(|| view! { <order::OrderingExercise/> }) } }
@@ -75,8 +71,6 @@ pub fn History() -> impl IntoView {
             >
                 {move || match active.get() {
                     LowerTab::Spacetime => lazy(tr!("The diagram"), load_diagram),
-                    LowerTab::Logs => lazy(tr!("The log view"), load_logs),
-                    LowerTab::Trace => lazy(tr!("The trace"), load_trace),
                     LowerTab::Compare => lazy(tr!("The comparison"), load_compare),
                 }}
             </div>

@@ -1,12 +1,9 @@
-//! The inspector, a tabbed pane for node state, messages, pending events, checks, causes and charts.
+//! The inspector, a tabbed pane for state, events, checks and charts.
 //!
 //! It is protocol-independent: the session provides state as table rows and events as narrated text.
 
 mod event_list;
-mod lifecycle;
-mod messages;
 mod next;
-mod provenance;
 mod scroll;
 mod state;
 mod why;
@@ -14,6 +11,7 @@ mod why;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
+use faultline_sim::VerdictView;
 pub use scroll::visible_rows;
 
 use crate::session::{Session, Target, use_session};
@@ -22,36 +20,26 @@ use crate::ui::*;
 use crate::workbench::checks;
 
 chunk! { panes: fn load_state() -> LazyPane { Rc::new(|| view! { <state::State/> }) } }
-chunk! { panels: fn load_messages() -> LazyPane { Rc::new(|| view! { <messages::Messages/> }) } }
-chunk! { panels: fn load_next() -> LazyPane { Rc::new(|| view! { <next::Next/> }) } }
-chunk! { panels: fn load_events() -> LazyPane { Rc::new(|| view! { <event_list::EventList/> }) } }
-chunk! { panels: fn load_why() -> LazyPane { Rc::new(|| view! { <why::Why/> }) } }
+chunk! { panels: fn load_events() -> LazyPane { Rc::new(|| view! { <event_list::Events/> }) } }
 
 /// The inspector's tabs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tab {
     State,
-    Messages,
-    Next,
-    Checks,
     Events,
-    Why,
+    Checks,
     Charts,
 }
 
 impl Tab {
-    const ALL: [Tab; 7] =
-        [Tab::State, Tab::Messages, Tab::Next, Tab::Checks, Tab::Events, Tab::Why, Tab::Charts];
+    const ALL: [Tab; 4] = [Tab::State, Tab::Events, Tab::Checks, Tab::Charts];
 
-    /// Returns the untranslated name, which is also the panel's `data-tab` attribute.
+    /// Returns the untranslated name.
     fn name(self) -> &'static str {
         match self {
             Tab::State => msg!("State"),
-            Tab::Messages => msg!("Messages"),
-            Tab::Next => msg!("Next"),
-            Tab::Checks => msg!("Checks"),
             Tab::Events => msg!("Events"),
-            Tab::Why => msg!("Why"),
+            Tab::Checks => msg!("Checks"),
             Tab::Charts => msg!("Charts"),
         }
     }
@@ -79,9 +67,8 @@ impl ActiveTab {
         let tab = match previous {
             Some(previous) if previous.click_count == click_count => match &selected {
                 target if *target == previous.selected => previous.tab,
-                Some(Target::Node(_)) => Tab::State,
-                Some(Target::Msg(_)) => Tab::Messages,
-                Some(Target::Event(_)) => Tab::Why,
+                Some(Target::Node(_) | Target::Msg(_)) => Tab::State,
+                Some(Target::Event(_)) => Tab::Events,
                 _ => previous.tab,
             },
             _ => tab,
@@ -117,15 +104,11 @@ pub fn Inspector() -> impl IntoView {
                 role="tabpanel"
                 tabindex="0"
                 aria-labelledby=move || tab_id("inspector", active.get().index())
-                data-tab=move || active.get().name()
             >
                 {move || match active.get() {
                     Tab::State => lazy(tr!("The state panel"), load_state),
-                    Tab::Messages => lazy(tr!("The message list"), load_messages),
-                    Tab::Next => lazy(tr!("The list of pending events"), load_next),
-                    Tab::Checks => lazy(tr!("The checks panel"), checks::load_checks),
                     Tab::Events => lazy(tr!("The event list"), load_events),
-                    Tab::Why => lazy(tr!("The explanation"), load_why),
+                    Tab::Checks => lazy(tr!("The checks panel"), checks::load_checks),
                     Tab::Charts => lazy(tr!("The charts panel"), crate::workbench::charts::load_charts),
                 }}
             </div>
@@ -133,21 +116,10 @@ pub fn Inspector() -> impl IntoView {
     }
 }
 
-/// Renders a tab's badge: the number of in-flight messages, or a cross if a property is violated.
+/// Renders a cross on the Checks tab while a property is violated.
 fn badge(session: Session, tab: Tab) -> View {
-    match tab {
-        Tab::Messages => {
-            let count = session.view().in_flight.len();
-            (count > 0)
-                .then(|| view! { <span class="tab-badge" aria-hidden="true">{count}</span> })
-                .into_view()
-        }
-        Tab::Checks => {
-            let violated = session.view().verdicts.iter().any(faultline_sim::VerdictView::is_violated);
-            violated.then(|| view! { <span class="tab-badge bad" aria-hidden="true">"✕"</span> }).into_view()
-        }
-        _ => ().into_view(),
-    }
+    let is_violated = tab == Tab::Checks && session.view().verdicts.iter().any(VerdictView::is_violated);
+    is_violated.then(|| view! { <span class="tab-badge" aria-hidden="true">"✕"</span> }).into_view()
 }
 
 #[cfg(test)]
@@ -160,17 +132,17 @@ mod tests {
     fn clicked_tab_stays_until_selection_changes() {
         let node = |index: u16| Some(Target::Node(NodeId(index)));
         let first = ActiveTab::next(None, (0, Tab::State), node(1));
-        let clicked = ActiveTab::next(Some(&first), (1, Tab::Events), node(1));
-        assert_eq!(clicked.tab, Tab::Events);
-        let after = |selected: Option<Target>| ActiveTab::next(Some(&clicked), (1, Tab::Events), selected);
-        assert_eq!(after(node(1)).tab, Tab::Events);
+        let clicked = ActiveTab::next(Some(&first), (1, Tab::Checks), node(1));
+        assert_eq!(clicked.tab, Tab::Checks);
+        let after = |selected: Option<Target>| ActiveTab::next(Some(&clicked), (1, Tab::Checks), selected);
+        assert_eq!(after(node(1)).tab, Tab::Checks);
         assert_eq!(after(node(2)).tab, Tab::State);
-        assert_eq!(after(Some(Target::Msg(MsgId(2)))).tab, Tab::Messages);
-        assert_eq!(after(Some(Target::Event(41))).tab, Tab::Why);
-        assert_eq!(after(Some(Target::Link(NodeId(0), NodeId(2)))).tab, Tab::Events);
-        assert_eq!(after(None).tab, Tab::Events);
+        assert_eq!(after(Some(Target::Msg(MsgId(2)))).tab, Tab::State);
+        assert_eq!(after(Some(Target::Event(41))).tab, Tab::Events);
+        assert_eq!(after(Some(Target::Link(NodeId(0), NodeId(2)))).tab, Tab::Checks);
+        assert_eq!(after(None).tab, Tab::Checks);
         // Reselecting the target that was selected at the time of the click also switches tabs.
         let switched = after(Some(Target::Event(41)));
-        assert_eq!(ActiveTab::next(Some(&switched), (1, Tab::Events), node(1)).tab, Tab::State);
+        assert_eq!(ActiveTab::next(Some(&switched), (1, Tab::Checks), node(1)).tab, Tab::State);
     }
 }

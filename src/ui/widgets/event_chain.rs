@@ -37,19 +37,19 @@ fn headline(timeline: &Timeline, event: u32, record: &Event) -> String {
 /// Renders a chain. Clicking an item selects its event and calls `on_select`, without moving the cursor.
 pub fn list(
     session: Session,
-    label: &str,
+    label: &'static str,
     class: &'static str,
     items: Vec<ChainItem>,
-    on_select: fn(Session),
+    on_select: fn(),
 ) -> View {
     if items.is_empty() {
         return ().into_view();
     }
     let rows = items.into_iter().map(|item| render_item(session, item, on_select)).collect_view();
-    view! { <ol class=format!("steps {class}") aria-label=label.to_owned()>{rows}</ol> }
+    view! { <h3>{label}</h3><ol class=format!("steps {class}") aria-label=label>{rows}</ol> }
 }
 
-fn render_item(session: Session, item: ChainItem, on_select: fn(Session)) -> View {
+fn render_item(session: Session, item: ChainItem, on_select: fn()) -> View {
     let ChainItem { event, relation, text, time } = item;
     let position = if event == 0 { time } else { tr!("event {event}, {time}", event = event, time = time) };
     let relation = (!relation.is_empty()).then(|| view! { <span class="step-lead">{relation}</span> });
@@ -68,7 +68,7 @@ fn render_item(session: Session, item: ChainItem, on_select: fn(Session)) -> Vie
                 type="button"
                 on:click=move |_| {
                     select(session, event);
-                    on_select(session);
+                    on_select();
                 }
                 on:mouseenter=move |_| highlight(true)
                 on:mouseleave=move |_| highlight(false)

@@ -73,8 +73,3 @@ pub fn preserve_focus(attribute: &'static str) {
         }
     });
 }
-
-/// Parses an attribute of the focused element as an index.
-pub fn focused_index(attribute: &str) -> Option<usize> {
-    document().active_element()?.get_attribute(attribute)?.parse().ok()
-}

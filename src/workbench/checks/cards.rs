@@ -60,20 +60,6 @@ fn render_headline(verdict: &VerdictView) -> View {
     }
 }
 
-/// Renders a one-line verdict for each property.
-#[component]
-pub fn Summary() -> impl IntoView {
-    let session = use_session();
-    let verdicts = Memo::new(move |_| session.view().verdicts.clone());
-    let item = |verdict: VerdictView| view! { <li class=VerdictState::from_verdict(&verdict).class()>{render_headline(&verdict)}</li> };
-    move || {
-        let verdicts = verdicts.get();
-        (!verdicts.is_empty()).then(|| {
-            view! { <ul class="checks" aria-label=tr!("Checks")>{verdicts.into_iter().map(item).collect_view()}</ul> }
-        })
-    }
-}
-
 /// Renders a card for each property, with its verdict, source and evidence.
 #[component]
 pub fn Cards() -> impl IntoView {

@@ -1,4 +1,4 @@
-//! The Events tab, a virtualized list of every event on the current branch.
+//! The Events tab: every event on the current branch, or the explanation of the selected one.
 
 use faultline_model::{Annotation, format};
 use faultline_sim::Narration;
@@ -6,17 +6,33 @@ use leptos::ev;
 use leptos::html::Div;
 
 use super::scroll::{scroll_to_reveal, visible_rows};
+use super::why::Why;
 use crate::session::{Session, Target, use_session};
 use crate::ui::widgets::event_chain::select;
 use crate::ui::widgets::{focus_on, preserve_focus};
 use crate::ui::*;
+use crate::workbench::checks::use_evidence;
 
 /// The row height. Must match `style/inspector.css`.
 const ROW_PX: f64 = 62.0;
 
-/// The event list.
+/// The contents of the Events tab.
 #[component]
-pub fn EventList() -> impl IntoView {
+pub fn Events() -> impl IntoView {
+    let session = use_session();
+    let selected = Memo::new(move |_| match session.selected.get() {
+        Some(Target::Event(event)) => session.event(event).map(|_| event),
+        _ => None,
+    });
+    move || match selected.get() {
+        Some(event) => view! { <Why event/> },
+        None => view! { <EventList/> },
+    }
+}
+
+/// A virtualized list of the events.
+#[component]
+fn EventList() -> impl IntoView {
     let session = use_session();
     let container = NodeRef::<Div>::new();
     let ElementSize { height, .. } = use_element_size(container);
@@ -81,6 +97,11 @@ fn EventRow(session: Session, row: usize, number: u32, count: Memo<usize>) -> im
         Memo::new(move |_| (!is_future.get()).then(|| untrack(|| logged_output(session, number))).flatten());
     // The tab stop is at the cursor, or on the first row at the start of the run.
     let is_tab_stop = Memo::new(move |_| session.cursor().max(session.start() + 1) == number);
+    let evidence = use_evidence();
+    let explain = move |_| {
+        select(session, number);
+        request_animation_frame(|| _ = focus_on(".why-head"));
+    };
     let seek = move |_| {
         session.pause();
         session.seek(number);
@@ -94,6 +115,7 @@ fn EventRow(session: Session, row: usize, number: u32, count: Memo<usize>) -> im
             class:ahead=is_future
             class:highlighted=is_highlighted
             class:intervention=intervention
+            class:in-violation=move || evidence.has_event(number)
         >
             <button
                 type="button"
@@ -120,7 +142,7 @@ fn EventRow(session: Session, row: usize, number: u32, count: Memo<usize>) -> im
                 class="event-why"
                 tabindex=move || if is_tab_stop.get() { "0" } else { "-1" }
                 aria-label=tr!("Why event {number}")
-                on:click=move |_| select(session, number)
+                on:click=explain
             >
                 {tr!("why")}
             </button>

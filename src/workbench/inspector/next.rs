@@ -1,36 +1,28 @@
-//! The Next tab, which lists pending events and lets the user run them in any order.
+//! A node's pending messages and timers, which the user can run in any order.
 
-use faultline_model::format;
+use faultline_model::{NodeId, format};
 use faultline_sim::NextView;
 
-use crate::session::{Session, Target, use_session};
+use crate::session::{Session, Target};
 use crate::ui::*;
 
 /// The maximum number of pending events listed.
-const MAX_LISTED: usize = 80;
+const MAX_LISTED: usize = 20;
 
-/// The list of pending events, soonest first.
+/// A collapsed list of the events that are pending at `node`, soonest first.
 #[component]
-pub fn Next() -> impl IntoView {
-    let session = use_session();
-    move || {
+pub fn Next(session: Session, node: Memo<Option<NodeId>>) -> impl IntoView {
+    let list = move || {
         let view = session.view();
-        if view.next.is_empty() {
-            let text = tr!("No pending messages or timers. Send a client request or restart a node.");
-            return view! { <p class="empty-state">{text}</p> };
+        let pending = view.next.iter().filter(|next| Some(next.node.node) == node.get()).take(MAX_LISTED);
+        let items: Vec<View> =
+            pending.map(|next| item(session, next, format::time_until(next.due, view.time))).collect();
+        match items.is_empty() {
+            true => view! { <p class="empty-state">{tr!("No pending messages or timers.")}</p> },
+            false => view! { <ol class="next">{items}</ol> },
         }
-        let overflow = view.next.len().saturating_sub(MAX_LISTED);
-        let items = view
-            .next
-            .iter()
-            .take(MAX_LISTED)
-            .map(|next| item(session, next, format::time_until(next.due, view.time)));
-        view! {
-            <p class="panel-lead">{tr!("Soonest first. Run them out of order to try a different schedule.")}</p>
-            <ol class="next">{items.collect_view()}</ol>
-            {(overflow > 0).then(|| view! { <p class="empty-state">{tr!("and {count} more", count = overflow)}</p> })}
-        }
-    }
+    };
+    view! { <details class="as-table"><summary>{tr!("Next on this node")}</summary>{list}</details> }
 }
 
 fn item(session: Session, next: &NextView, due: String) -> View {

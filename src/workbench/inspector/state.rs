@@ -1,12 +1,11 @@
-//! The State tab, which shows a node's state and highlights the changes made by the last event.
+//! The State tab: a node's state with the last event's changes highlighted, and the selected message's fields.
 
 use faultline_model::{NodeId, Time, format};
-use faultline_sim::{NodeView, OutlineRow, Row, Status, TextRun};
+use faultline_sim::{Narration, NodeView, OutlineRow, Row, Status, TextRun, rows};
 
-use super::provenance::provenance_panel;
+use super::next::Next;
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
-use crate::workbench::checks::Summary;
 
 /// With more nodes than this, the node picker uses a drop-down instead of buttons.
 const MAX_BUTTONS: usize = 9;
@@ -18,10 +17,10 @@ pub fn State() -> impl IntoView {
     let displayed = Memo::new(move |_| displayed_node(session));
     let toggled = RwSignal::new(Vec::<String>::new());
     view! {
-        <LastEvent session/>
+        {move || selected_message(session).or_else(|| session.narrate(session.cursor()).map(narration_card))}
         <NodePicker session displayed/>
         {move || displayed.get().map(|node| view! { <Table session node toggled/> })}
-        <Summary/>
+        <Next session node=displayed/>
     }
 }
 
@@ -138,7 +137,6 @@ fn Table(
         <table class="state">
             <tbody><For each=paths key=Clone::clone let(path)>{table_row(table_rows, path, toggled)}</For></tbody>
         </table>
-        {provenance_panel(session, node)}
     }
 }
 
@@ -167,14 +165,10 @@ fn table_row(rows: Memo<Vec<OutlineRow>>, path: String, toggled: RwSignal<Vec<St
         },
         false => label.clone().into_view(),
     };
-    let render_run = |run: TextRun| match run.highlighted {
-        true => view! { <mark>{run.text}</mark> },
-        false => run.text.into_view(),
-    };
     view! {
         <tr class:changed=move || line.get().is_some_and(|line| line.row.changed) class:state-group=is_group>
             <th scope="row" style=format!("--depth: {depth}")>{header}</th>
-            <td>{move || line.get().map(|line| line.row.runs.into_iter().map(render_run).collect_view())}</td>
+            <td>{move || line.get().map(|line| value(line.row.runs))}</td>
         </tr>
     }
 }
@@ -219,19 +213,34 @@ fn environment_rows(view: &NodeView, now: Time) -> Vec<OutlineRow> {
     rows
 }
 
-/// The narration of the event at the cursor, with the rule that it followed and the rule's source.
-#[component]
-fn LastEvent(session: Session) -> impl IntoView {
-    move || {
-        let cursor = session.cursor();
-        let narration = session.narrate(cursor)?;
-        let (headline, reason) = (narration.headline, narration.reason);
-        Some(view! {
-            <div class="why">
-                <b>{headline}</b>
-                {reason.map(|reason| view! { <span>{reason}" "</span> })}
-                {(!narration.source.is_empty()).then(|| view! { <cite>{narration.source.clone()}</cite> })}
-            </div>
-        })
-    }
+/// Renders a value, marking the parts that have changed.
+pub fn value(runs: Vec<TextRun>) -> View {
+    let render = |run: TextRun| match run.highlighted {
+        true => view! { <mark>{run.text}</mark> },
+        false => run.text.into_view(),
+    };
+    runs.into_iter().map(render).collect_view()
+}
+
+/// Renders an event's description, with the rule that it followed and the rule's source.
+pub fn narration_card(Narration { headline, reason, source, .. }: Narration) -> View {
+    view! { <div class="why"><b>{headline}</b>{reason}" "<cite>{source}</cite></div> }
+}
+
+/// Renders the fields of the selected message, if it's still in flight.
+fn selected_message(session: Session) -> Option<View> {
+    let Some(Target::Msg(id)) = session.selected.get() else { return None };
+    let view = session.view();
+    let message = view.in_flight.iter().find(|message| message.msg_id == id)?;
+    let payload = session.with_timeline(|timeline| timeline.world().payload(id))??;
+    let cast = session.cast();
+    let (from, to) = (cast.name(message.from.node), cast.name(message.to.node));
+    let field = |row: Row| view! { <tr><th scope="row">{row.label}</th><td>{value(row.runs)}</td></tr> };
+    let fields = rows(None, &payload, &cast).into_iter().map(field).collect_view();
+    Some(view! {
+        <div class="why">
+            <b>{tr!("{kind} from {from} to {to}", kind = message.kind)}</b>
+            <table class="state"><tbody>{fields}</tbody></table>
+        </div>
+    })
 }
