@@ -232,7 +232,7 @@ test('generic checkers report when and why a violation occurred, and link to evi
   await checker('is violated: Read your writes').press('Enter');
   const status = page.getByRole('region', { name: 'Checker results' }).getByRole('status');
   await expect(status).toContainText(/after .*write x=1.*Since event \d+\./s);
-  await expect(page.locator('.interval.in-violation')).toHaveCount(2);
+  await expect(page.locator('.intervals .blamed')).toHaveCount(2);
   const items = panel.getByRole('list', { name: 'Evidence: Read your writes' }).getByRole('button');
   await expect(items).toHaveCount(2);
   const before = (await player.view()).event;
@@ -264,5 +264,5 @@ test('checks and draws the client history', async ({ page, player }) => {
   await player.inspect('Checks');
   const checkerResults = page.getByRole('region', { name: 'Checker results' });
   await expect(checkerResults.getByRole('button', { name: 'holds: Linearizable' })).toBeVisible();
-  await expect(checkerResults.locator('.interval')).toHaveCount(1);
+  await expect(checkerResults.locator('.intervals li')).toHaveCount(1);
 });

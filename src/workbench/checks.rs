@@ -9,7 +9,6 @@ mod cards;
 mod checkers;
 mod evidence;
 mod hint;
-mod intervals;
 mod outcomes;
 mod probe;
 mod rules;

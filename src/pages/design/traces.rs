@@ -2,11 +2,11 @@
 
 use faultline_design::remote::Command;
 use faultline_design::{FailureMark, explain_failure};
-use faultline_model::format;
+use faultline_model::{Hue, format};
 use faultline_system::report::{Span, Trace};
 
 use super::state::Page;
-use crate::ui::plot::{Extent, Track};
+use crate::ui::plot::{SpanBar, Track, waterfall};
 use crate::ui::widgets::{focus_on, reveal};
 use crate::ui::*;
 
@@ -109,23 +109,21 @@ fn trace(page: Page, trace: &Trace, is_open: bool) -> View {
     view! {
         <details class="design-trace" prop:open=is_open>
             <summary>{title(trace)}{reason}</summary>
-            <ul role="list">{trace.spans.iter().map(|it| span(it, track)).collect_view()}</ul>
+            {waterfall(trace.spans.iter().map(|span| bar(span, track)).collect(), RwSignal::new(None))}
         </details>
     }
 }
 
-fn span(span: &Span, track: Track) -> View {
-    let bar = |class: &'static str, length: f64| {
-        let Extent { left, width } = track.extent(span.start_ms, span.start_ms + length);
-        view! { <i class=class style:left=left style:width=width></i> }
-    };
-    view! {
-        <li class="span" class:lost=span.has_failed data-hue={if span.is_call { "blue" } else { "teal" }}>
-            <span style:padding-left=format!("{}px", u32::from(span.depth.saturating_sub(1).min(8)) * 8)>
-                <b>{span.machine.clone()}</b>" "{span.text.clone()}
-            </span>
-            <span class="span-duration">{time(span.duration_ms)}</span>
-            <span class="span-track">{bar("span-bar", span.duration_ms)}{(span.queued_ms > 0.0).then(|| bar("wait", span.queued_ms))}</span>
-        </li>
+fn bar(span: &Span, track: Track) -> SpanBar {
+    let extent = |length_ms: f64| track.extent(span.start_ms, span.start_ms + length_ms);
+    SpanBar {
+        name: span.text.clone(),
+        source: span.machine.clone(),
+        duration: time(span.duration_ms),
+        depth: span.depth.saturating_sub(1).into(),
+        extent: extent(span.duration_ms),
+        queued: (span.queued_ms > 0.0).then(|| extent(span.queued_ms)),
+        hue: if span.is_call { Hue::Blue } else { Hue::Teal },
+        has_failed: span.has_failed,
     }
 }

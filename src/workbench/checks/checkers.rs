@@ -7,13 +7,15 @@ use faultline_check::run::RunRecord;
 use faultline_sim::{AnnotationRecord, Operation, Timeline};
 
 use super::evidence::{Evidence, Violation, use_evidence};
-use super::intervals::{render_intervals, render_order};
 use super::probe::use_liveness_probe;
 use crate::session::{Session, use_session};
+use crate::ui::plot::{Interval, IntervalStatus, interval_diagram};
 use crate::ui::*;
 
 /// Longer histories must be checked from the command line.
 const MAX_OPERATIONS: usize = 120;
+/// The width of the shortest bar in the interval diagram.
+const INTERVAL_STEP_PX: f64 = 88.0;
 
 /// A run's client operations and checker results.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -55,7 +57,7 @@ pub fn CheckerResults() -> impl IntoView {
                 <h2 id="judges-heading">{tr!("Checker results")}</h2>
                 <ul class="checks client-verdicts" role="list">{items}</ul>
                 <p class="result-summary checker-result" role="status">{render_explanation(current)}{render_last_change(session, current, &operations)}</p>
-                {(1..=MAX_OPERATIONS).contains(&operations.len()).then(|| render_intervals(session, &operations, current))}
+                {(1..=MAX_OPERATIONS).contains(&operations.len()).then(|| render_intervals(&operations, current))}
                 {history.map(|history| render_order(&history, current))}
                 {render_evidence(session, evidence, current, &operations)}
             </section>
@@ -141,4 +143,43 @@ fn render_evidence(
         .filter(|violation| !violation.steps.is_empty())
         .map(|violation| evidence.render_steps(violation))
         .into_view()
+}
+
+/// Renders the operations as an interval diagram, marking those that the checker blames.
+fn render_intervals(operations: &[Operation], verdict: &CheckResult) -> View {
+    let interval = |(index, operation): (usize, &Operation)| {
+        let label = format!("{} → {}", operation.call, operation.result.as_deref().unwrap_or("?"));
+        Interval {
+            process: operation.process.clone(),
+            invoked: operation.invoked_event,
+            returned: operation.returned_event,
+            tooltip: label.clone(),
+            label,
+            status: match operation.result {
+                _ if verdict.operations.contains(&index) => IntervalStatus::Blamed,
+                Some(_) => IntervalStatus::Returned,
+                None => IntervalStatus::Unanswered,
+            },
+        }
+    };
+    interval_diagram(&operations.iter().enumerate().map(interval).collect::<Vec<_>>(), INTERVAL_STEP_PX)
+}
+
+/// Renders the checker's order of operations as a list.
+fn render_order(history: &History, verdict: &CheckResult) -> View {
+    if verdict.order.is_empty() {
+        return ().into_view();
+    }
+    let operations = history.operations();
+    let entry = |index: &usize| view! { <li>{operations[*index].describe()}</li> };
+    let title = match verdict.holds {
+        Some(true) => tr!("An order that explains every response"),
+        _ => tr!("The longest valid order"),
+    };
+    view! {
+        <details class="as-table">
+            <summary>{title}</summary>
+            <ol class="result-steps">{verdict.order.iter().map(entry).collect_view()}</ol>
+        </details>
+    }
 }
