@@ -19,7 +19,7 @@ use std::rc::Rc;
 use leptos::ev;
 use wasm_bindgen::JsCast;
 
-use self::state::{Page, Panel};
+use self::state::{Page, Panel, Tab};
 use crate::platform::page_url::PageUrl;
 use crate::ui::widgets::{Icon, Tabs, ThemeButton, tab_id};
 use crate::ui::*;
@@ -96,9 +96,9 @@ fn side(page: Page) -> View {
     };
     let (mut panels, last): (Vec<_>, Vec<_>) = extras::panels(page).into_iter().partition(|it| it.is_first);
     page.is_panel_open.set(!panels.is_empty());
-    panels.push(own("edit", tr!("Edit"), inspector::inspector));
-    panels.push(own("traces", tr!("Traces"), traces::traces));
-    panels.push(own("yaml", "YAML", source::source));
+    panels.push(own(Tab::Edit, tr!("Edit"), inspector::inspector));
+    panels.push(own(Tab::Traces, tr!("Traces"), traces::traces));
+    panels.push(own(Tab::Yaml, "YAML", source::source));
     panels.extend(last);
     page.tab.set(panels[0].id);
     let names = panels.iter().map(|panel| panel.name).collect();
@@ -114,7 +114,7 @@ fn side(page: Page) -> View {
         selected: selected.into(),
         on_select: Callback::new(move |index| page.show(id(index))),
         badge: Callback::new(move |index| {
-            let has_error = id(index) == "yaml" && page.error.with(Option::is_some);
+            let has_error = id(index) == Tab::Yaml && page.error.with(Option::is_some);
             has_error.then(|| view! { <span class="design-badge">{tr!("error")}</span> }).into_view()
         }),
     };
@@ -132,7 +132,7 @@ fn side(page: Page) -> View {
     };
     view! {
         <aside class="design-side" class:open=page.is_panel_open class:low=page.is_panel_low
-            data-tab=move || page.tab.get() aria-label=tr!("Design")>
+            class:shows-yaml=move || page.tab.get() == Tab::Yaml aria-label=tr!("Design")>
             <div class="design-side-head">
                 {tabs.view()}
                 <button type="button" class="btn design-add" aria-expanded=move || page.is_palette_open.get().to_string()

@@ -58,8 +58,8 @@ pub enum ExchangeStatus {
 /// A video recording in progress.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recording {
-    /// The view being recorded: "stage" or "diagram".
-    pub target: &'static str,
+    /// The view being recorded.
+    pub target: image::CaptureTarget,
     /// The duration so far.
     pub seconds: u32,
     /// The size so far.

@@ -16,6 +16,7 @@ const ZOOM_STEP: f64 = 1.5;
 pub fn ViewTool() -> impl IntoView {
     let stage = use_stage();
     let current = Memo::new(move |_| stage.arrangement.with(Arrangement::slug));
+    let is_free = Memo::new(move |_| matches!(*stage.arrangement.read(), Arrangement::Free(_)));
     let on_change = move |event| {
         if let Some(arrangement) = Arrangement::from_slug(&event_target_value(&event)) {
             stage.session.announce(tr!("Layout: {layout}", layout = arrangement.label()));
@@ -47,7 +48,7 @@ pub fn ViewTool() -> impl IntoView {
             <span>{tr!("Layout")}</span>
             <select class="select" on:change=on_change>{Arrangement::all().into_iter().map(option).collect_view()}</select>
         </label>
-        {move || (current.get() == "free").then(|| switch(tr!("Arrange: drag nodes, or arrow keys"), stage.arranging))}
+        {move || is_free.get().then(|| switch(tr!("Arrange: drag nodes, or arrow keys"), stage.arranging))}
         {switch(tr!("Clocks"), stage.show_clocks)}
         {stage.session.staging.with_untracked(|it| it.casting.figure).map(|_| switch(tr!("Figure"), stage.show_figure))}
         <div class="row">

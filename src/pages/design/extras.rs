@@ -16,7 +16,7 @@ use wasm_bindgen::JsCast;
 
 use self::compare::Compare;
 use self::problem::Attempt;
-use super::state::{Opening, Page, Panel};
+use super::state::{Opening, Page, Panel, Tab};
 use crate::platform::draft::WorkKey;
 use crate::platform::location::query_parameter;
 use crate::platform::page_url::{PageKind, PageUrl};
@@ -98,7 +98,7 @@ pub fn panels(page: Page) -> Vec<Panel> {
     let (is_first, is_embed) = (visit.problem.is_some(), visit.is_embed);
     let name = if is_first { tr!("Problem") } else { tr!("Problems") };
     let view = Rc::new(move || untrack(|| problem::panel(page, &visit)));
-    (!is_embed).then_some(Panel { id: problem::TAB, name, is_first, view }).into_iter().collect()
+    (!is_embed).then_some(Panel { id: Tab::Problem, name, is_first, view }).into_iter().collect()
 }
 
 /// Opens a link that differs from this page's URL only in its fragment, which the browser doesn't load by itself.

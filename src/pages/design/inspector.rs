@@ -4,7 +4,7 @@ use faultline_design::edit::{self, Placement};
 use faultline_design::{Component, Kind, Part, describe_call, document, rate, relevant_settings};
 use faultline_system::live::Snapshot;
 
-use super::state::{Page, keep_focus};
+use super::state::{Page, Tab, keep_focus};
 use super::{faults, form, gestures};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
@@ -36,7 +36,7 @@ pub fn inspector(page: Page) -> View {
         Some(view! {
             <p class="design-problem" role="alert">
                 {tr!("The YAML has an error, so the last valid version is running: {error}.")}" "
-                <button type="button" class="design-link" on:click=move |_| page.show("yaml")>{tr!("Fix it")}</button>
+                <button type="button" class="design-link" on:click=move |_| page.show(Tab::Yaml)>{tr!("Fix it")}</button>
             </p>
         })
     };

@@ -56,8 +56,17 @@ impl Default for Opening {
 }
 
 /// A tab of the side panel.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Tab {
+    Problem,
+    Edit,
+    Traces,
+    Yaml,
+}
+
+/// A [`Tab`] with its label and contents.
 pub struct Panel {
-    pub id: &'static str,
+    pub id: Tab,
     pub name: &'static str,
     /// Whether it comes before the editor's own tabs.
     pub is_first: bool,
@@ -83,8 +92,8 @@ pub struct Signals {
     pub is_playing: RwSignal<bool>,
     pub run: Run,
     pub selection: RwSignal<Option<Part>>,
-    /// The ID of the [`Panel`] that's shown.
-    pub tab: RwSignal<&'static str>,
+    /// The tab that's shown.
+    pub tab: RwSignal<Tab>,
     /// Whether a phone shows that panel.
     pub is_panel_open: RwSignal<bool>,
     /// Whether that panel has only the room that the picture leaves, as it does until the user chooses a tab.
@@ -148,7 +157,7 @@ impl Page {
             is_playing: RwSignal::new(true),
             run: Run::new(system, graph),
             selection: RwSignal::new(None),
-            tab: RwSignal::new("edit"),
+            tab: RwSignal::new(Tab::Edit),
             is_panel_open: RwSignal::new(false),
             is_panel_low: RwSignal::new(true),
             is_palette_open: RwSignal::new(false),
@@ -168,7 +177,7 @@ impl Page {
     }
 
     /// Opens a tab of the side panel.
-    pub fn show(self, tab: &'static str) {
+    pub fn show(self, tab: Tab) {
         self.tab.set(tab);
         self.is_panel_open.set(true);
         self.is_panel_low.set(false);
@@ -178,7 +187,7 @@ impl Page {
     /// Shows the settings of a part, or with `None`, of the whole system.
     pub fn select(self, part: Option<Part>) {
         self.selection.set(part);
-        self.show("edit");
+        self.show(Tab::Edit);
         // On a phone, the panel may have left no room for it.
         request_animation_frame(|| reveal(".design-canvas :is(.selected, .design-call[aria-pressed=true])"));
     }

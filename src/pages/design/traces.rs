@@ -5,7 +5,7 @@ use faultline_design::{FailureMark, explain_failure};
 use faultline_model::{Hue, format};
 use faultline_system::report::{Span, Trace};
 
-use super::state::Page;
+use super::state::{Page, Tab};
 use crate::ui::plot::{SpanBar, Track, waterfall};
 use crate::ui::widgets::{focus_on, reveal};
 use crate::ui::*;
@@ -20,7 +20,7 @@ pub fn show_failure(page: Page, trace: Option<Trace>) {
     let node = origin.map(|it| format!(".design-node[data-name='{}']", it.component));
     page.run.opened.set(trace);
     page.run.send(Command::Traces);
-    page.show("traces");
+    page.show(Tab::Traces);
     request_animation_frame(move || {
         // On a phone, the panel may have left no room for the component.
         node.iter().for_each(|selector| reveal(selector));

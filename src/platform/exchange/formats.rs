@@ -1,6 +1,6 @@
 //! The export formats and the code that produces each one.
 
-use super::image::{capture_image, find_target, font_style};
+use super::image::{CaptureTarget, capture_image, find_target, font_style};
 use super::save::{byte_blob, download, file_name, text_blob};
 use super::{Exchange, ExchangeStatus, embedded, events, run_file};
 use crate::platform::page_url::share_link;
@@ -92,15 +92,6 @@ impl ExportFormat {
         }
     }
 
-    /// Returns the name of the view to capture, or `None` if the format isn't an image.
-    fn target(self) -> Option<&'static str> {
-        match self {
-            ExportFormat::Svg | ExportFormat::Png => Some("stage"),
-            ExportFormat::DiagramSvg | ExportFormat::DiagramPng => Some("diagram"),
-            _ => None,
-        }
-    }
-
     fn is_png(self) -> bool {
         matches!(self, ExportFormat::Png | ExportFormat::DiagramPng)
     }
@@ -126,7 +117,10 @@ pub async fn export_text(
         ExportFormat::Link => Ok(untrack(|| share_link(session))),
         ExportFormat::Csv => events::csv(session, report).await,
         ExportFormat::Svg | ExportFormat::Png | ExportFormat::DiagramSvg | ExportFormat::DiagramPng => {
-            let element = find_target(format.target().unwrap_or_default())?;
+            let element = find_target(match format {
+                ExportFormat::DiagramSvg | ExportFormat::DiagramPng => CaptureTarget::Diagram,
+                _ => CaptureTarget::Stage,
+            })?;
             let run = if is_too_long { None } else { Some(run_file::to_json(session, report).await?) };
             let font = font_style().await;
             if !format.is_png() {

@@ -57,17 +57,22 @@ pub struct SvgImage {
     pub height: f64,
 }
 
-/// Returns the element that displays "stage" or "diagram". Fails if it isn't visible.
-pub fn find_target(name: &str) -> Result<Element, String> {
-    let selector = match name {
-        "stage" => ".stage-field",
-        _ => ".spacetime-plot",
+/// A view that can be saved as an image or a video.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CaptureTarget {
+    Stage,
+    /// The space-time diagram.
+    Diagram,
+}
+
+/// Returns the element that displays `target`. Fails if it isn't visible.
+pub fn find_target(target: CaptureTarget) -> Result<Element, String> {
+    let (selector, error) = match target {
+        CaptureTarget::Stage => (".stage-field", tr!("this page has no stage")),
+        CaptureTarget::Diagram => (".spacetime-plot", tr!("the space-time diagram is hidden; show it first")),
     };
     let found = document().query_selector(selector).ok().flatten();
-    found.filter(|element| element.get_bounding_client_rect().width() > 0.0).ok_or_else(|| match name {
-        "stage" => tr!("this page has no stage").to_owned(),
-        _ => tr!("the space-time diagram is hidden; show it first").to_owned(),
-    })
+    found.filter(|element| element.get_bounding_client_rect().width() > 0.0).ok_or_else(|| error.to_owned())
 }
 
 /// Captures the graphics inside `container`, embedding `run` as metadata if given.

@@ -2,6 +2,7 @@
 
 use leptos::html::Textarea;
 
+use super::image::CaptureTarget;
 use super::{Exchange, ExportFormat, use_exchange, video};
 use crate::ui::widgets::{FileButton, focus_on, is_focus_lost};
 use crate::ui::*;
@@ -56,13 +57,13 @@ fn record_controls(exchange: Exchange, close: Callback<()>) -> View {
     if !video::is_supported() {
         return view! { <small>{tr!("This browser cannot record video.")}</small> };
     }
-    let start = move |target: &'static str| {
+    let start = move |target: CaptureTarget| {
         close.run(());
         exchange.record(target);
     };
     view! {
-        {button(tr!("Record the stage"), tr!("Save a video of the stage"), move || start("stage"))}
-        {button(tr!("Record the diagram"), tr!("Save a video of the space-time diagram"), move || start("diagram"))}
+        {button(tr!("Record the stage"), tr!("Save a video of the stage"), move || start(CaptureTarget::Stage))}
+        {button(tr!("Record the diagram"), tr!("Save a video of the space-time diagram"), move || start(CaptureTarget::Diagram))}
         <small>{tr!("Records until you stop it, for up to two minutes.")}</small>
     }
 }

@@ -4,6 +4,7 @@ use leptos::ev;
 use wasm_bindgen::JsCast;
 use web_sys::DataTransfer;
 
+use super::image::CaptureTarget;
 use super::{Exchange, ExchangeStatus, Recording, RecordingRequest, use_exchange};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
@@ -46,8 +47,8 @@ fn progress_bar(exchange: Exchange, text: String, done: u32, total: u32) -> View
 fn recording_bar(exchange: Exchange, recording: Recording) -> View {
     let Recording { target, seconds, kilobytes } = recording;
     let text = match target {
-        "stage" => tr!("Recording the stage: {seconds} s, {kilobytes} KB"),
-        _ => tr!("Recording the diagram: {seconds} s, {kilobytes} KB"),
+        CaptureTarget::Stage => tr!("Recording the stage: {seconds} s, {kilobytes} KB"),
+        CaptureTarget::Diagram => tr!("Recording the diagram: {seconds} s, {kilobytes} KB"),
     };
     view! {
         <section class="export-status" data-recording="" aria-label=tr!("Recording")>

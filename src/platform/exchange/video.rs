@@ -9,7 +9,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{BlobEvent, HtmlCanvasElement, MediaRecorder, MediaRecorderOptions};
 
-use super::image::{capture_image, find_target, font_style};
+use super::image::{CaptureTarget, capture_image, find_target, font_style};
 use super::save::{blob_from_parts, download, file_name};
 use super::{Exchange, Recording, RecordingRequest};
 use crate::ui::widgets::focus_on;
@@ -80,8 +80,8 @@ impl Recorder {
 }
 
 impl Exchange {
-    /// Plays the run and records `target` ("stage" or "diagram") until the user stops it or time runs out.
-    pub fn record(self, target: &'static str) {
+    /// Plays the run and records `target` until the user stops it or time runs out.
+    pub fn record(self, target: CaptureTarget) {
         if self.recording.with_untracked(Option::is_some) {
             return self.warn(tr!("A recording is already in progress. Stop it first."));
         }
@@ -100,7 +100,7 @@ impl Exchange {
     }
 
     /// Records and downloads a video. Returns its file name, or `None` if the recording was canceled.
-    async fn capture(self, target: &'static str) -> Result<Option<String>, String> {
+    async fn capture(self, target: CaptureTarget) -> Result<Option<String>, String> {
         let session = self.session.ok_or(tr!("this page has no run"))?;
         let (media_type, extension) =
             supported_format().ok_or(tr!("this browser supports neither WebM nor MP4"))?;
@@ -117,8 +117,8 @@ impl Exchange {
         let file = file_name(session, extension);
         let recorder = Recorder::start(&canvas, media_type)?;
         session.announce(match target {
-            "stage" => tr!("Recording the stage."),
-            _ => tr!("Recording the diagram."),
+            CaptureTarget::Stage => tr!("Recording the stage."),
+            CaptureTarget::Diagram => tr!("Recording the diagram."),
         });
         session.play();
         let start = now();

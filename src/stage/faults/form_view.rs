@@ -122,16 +122,16 @@ fn render_input(
         Input::Slider => "range",
         _ => "text",
     };
-    let is_checkbox = kind == "checkbox";
+    let (is_checkbox, is_text) = (*input == Input::Checkbox, matches!(input, Input::Text | Input::Number));
     view! {
         <input
-            class=if kind == "text" { "input" } else { "" }
+            class=if is_text { "input" } else { "" }
             type=kind
             inputmode=(*input == Input::Number).then_some("decimal")
             autocomplete="off"
             spellcheck="false"
             maxlength="300"
-            aria-invalid=move || (kind == "text" && is_invalid.get()).then_some("true")
+            aria-invalid=move || (is_text && is_invalid.get()).then_some("true")
             prop:value=move || if is_checkbox { CHECKED.to_owned() } else { text.get() }
             prop:checked=move || is_checkbox && text.get() == CHECKED
             on:input=move |event| {

@@ -40,9 +40,9 @@ pub fn apply(requested: Option<Theme>) -> ThemeState {
             return;
         };
         // On failure, the page falls back to the system theme.
-        let _ = match state.0.get().name() {
-            "auto" => html.remove_attribute("data-theme"),
-            name => html.set_attribute("data-theme", name),
+        let _ = match state.0.get() {
+            Theme::Auto => html.remove_attribute("data-theme"),
+            theme => html.set_attribute("data-theme", theme.name()),
         };
     });
     state

@@ -16,8 +16,7 @@ const HALF_HEIGHT_PX: f64 = 9.0;
 /// The rectangle drawn for a band.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Area {
-    /// The CSS class.
-    pub class: &'static str,
+    pub condition: Condition,
     /// The left edge.
     pub x: f64,
     /// The top edge.
@@ -46,28 +45,38 @@ fn area(band: &Band, frame: &Frame, (from, to): (Time, Time)) -> Area {
     let x = frame.x(band.from.max(from));
     let right = frame.x(band.until.map_or(to, |until| until.min(to)));
     let on_lane = |node: NodeId, half_height: f64| (frame.y(node) - half_height, 2.0 * half_height);
-    let (class, label, (y, height)) = match band.condition {
-        Condition::Down(node) => ("band down", tr!("down"), on_lane(node, HALF_HEIGHT_PX)),
-        Condition::Paused(node) => ("band paused", tr!("paused"), on_lane(node, HALF_HEIGHT_PX)),
-        Condition::InInbox(node) => ("band inbox", "", on_lane(node, 2.5)),
+    let (label, (y, height)) = match band.condition {
+        Condition::Down(node) => (tr!("down"), on_lane(node, HALF_HEIGHT_PX)),
+        Condition::Paused(node) => (tr!("paused"), on_lane(node, HALF_HEIGHT_PX)),
+        Condition::InInbox(node) => ("", on_lane(node, 2.5)),
         Condition::Partition => {
             let y = NETWORK_Y_PX;
-            ("band partition", "", (y, frame.bottom() + 14.0 - y))
+            ("", (y, frame.bottom() + 14.0 - y))
         }
         Condition::Cut(a, b) | Condition::Held(a, b) => {
             let (top, bottom) = (frame.y(a).min(frame.y(b)), frame.y(a).max(frame.y(b)));
-            let class = if matches!(band.condition, Condition::Held(..)) { "band held" } else { "band cut" };
-            (class, "", (top, bottom - top))
+            ("", (top, bottom - top))
         }
     };
     let starts_in_window = band.from >= from;
     Area {
-        class,
+        condition: band.condition,
         x,
         y,
         width: (right - x).max(1.5),
         height,
         label: if starts_in_window { label } else { "" },
+    }
+}
+
+fn class(condition: Condition) -> &'static str {
+    match condition {
+        Condition::Down(_) => "band down",
+        Condition::Paused(_) => "band paused",
+        Condition::InInbox(_) => "band inbox",
+        Condition::Partition => "band partition",
+        Condition::Cut(..) => "band cut",
+        Condition::Held(..) => "band held",
     }
 }
 
@@ -80,8 +89,9 @@ pub fn Areas(areas: Memo<Vec<Area>>, hatch: String) -> impl IntoView {
             let rect = |class: &'static str, fill: Option<String>| {
                 view! { <rect class=class x=area.x y=area.y width=area.width height=area.height fill=fill/> }
             };
-            let hatched = (area.class == "band down").then(|| rect("hatch", Some(fill.clone())));
-            view! { {rect(area.class, None)} {hatched} }
+            let hatched =
+                matches!(area.condition, Condition::Down(_)).then(|| rect("hatch", Some(fill.clone())));
+            view! { {rect(class(area.condition), None)} {hatched} }
         };
         areas.get().into_iter().map(shape).collect_view()
     }

@@ -9,14 +9,12 @@ use faultline_system::{Problem, System};
 
 use super::job::Job;
 use super::{Page, Visit, alert, invalid_document};
+use crate::pages::design::state::Tab;
 use crate::platform::draft::{SavedWork, WorkKey};
 use crate::platform::location::query_parameter;
 use crate::platform::worker::{JudgmentSummary, SimulateRequest, SimulateResponse};
 use crate::ui::widgets::{focus_on, reveal};
 use crate::ui::*;
-
-/// The ID of the side panel's tab.
-pub const TAB: &str = "problem";
 
 /// The state of checking a design. It outlives the tab, so that a check continues while the learner looks elsewhere.
 #[derive(Clone, Copy)]
@@ -109,7 +107,7 @@ fn repeat_run(page: Page) {
     // Starting again would discard the traces that the learner is reading.
     let has_ended = Memo::new(move |_| {
         let is_over = page.run.snapshot.read().now.0 >= page.system.read().file().duration.0.0;
-        is_over && page.is_playing.get() && page.tab.get() != "traces"
+        is_over && page.is_playing.get() && page.tab.get() != Tab::Traces
     });
     effect(move |_| {
         if has_ended.get() {
@@ -125,7 +123,7 @@ pub fn tools(page: Page, visit: &Visit) -> Option<View> {
     repeat_run(page);
     let count = move || page.system.with(|system| system.machine_count());
     let check = move || {
-        page.show(TAB);
+        page.show(Tab::Problem);
         attempt.check(page, slug);
     };
     let broken_rule = broken_rule(page, problem.clone());
@@ -133,7 +131,7 @@ pub fn tools(page: Page, visit: &Visit) -> Option<View> {
     let is_broken =
         move || broken_rule.with(Option::is_some) && count() <= limit && page.error.with(Option::is_none);
     let explain = move |_| {
-        page.show(TAB);
+        page.show(Tab::Problem);
         request_animation_frame(|| reveal(".problem-result"));
     };
     Some(view! {

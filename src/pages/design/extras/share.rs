@@ -58,8 +58,8 @@ fn content(page: Page, compare: Compare, slug: Option<&'static str>) -> View {
         };
         view! {
             <p>{contents}" "{tr!("Nothing is uploaded.")}</p>
-            {field("design-link", tr!("Link"), tr!("Copy link"), link, status)}
-            {field("design-embed", tr!("Embed in a page"), tr!("Copy HTML"), embed.render(SnippetFormat::Html), status)}
+            {field("design-link", tr!("Link"), tr!("Copy link"), link, status, true)}
+            {field("design-embed", tr!("Embed in a page"), tr!("Copy HTML"), embed.render(SnippetFormat::Html), status, false)}
         }
     };
     let save = move |_| {
@@ -92,6 +92,7 @@ fn field(
     action: &'static str,
     text: String,
     status: RwSignal<String>,
+    is_primary: bool,
 ) -> View {
     let text = StoredValue::new(text);
     let copy = move |_| {
@@ -113,7 +114,7 @@ fn field(
         <h3><label for=id>{label}</label></h3>
         <div class="design-dialog-row">
             <input id=id class="input" readonly prop:value=text.get_value() on:focus=select/>
-            <button type="button" class="btn" class:p=id == "design-link" on:click=copy>{action}</button>
+            <button type="button" class="btn" class:p=is_primary on:click=copy>{action}</button>
         </div>
     }
 }
