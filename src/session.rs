@@ -26,7 +26,7 @@ use faultline_model::{Cast, Metadata, NodeId, Time};
 use faultline_player::pacing::Pacing;
 use faultline_player::player::Input;
 use faultline_player::runner::Screen;
-use faultline_scene::{Drag, Staging};
+use faultline_scene::{Drag, Names, Staging};
 use faultline_sim::{
     Action, BranchView, Event, Narration, NodeView, Operation, OutlineRow, Run, Scenario, Timeline, Tree,
     WorldView, export, outline, perform,
@@ -118,6 +118,8 @@ pub struct SessionSignals {
     pub config: RwSignal<StageConfig>,
     /// The lesson's casting, reserved room and annotations, which the stage draws.
     pub staging: RwSignal<Staging>,
+    /// The names that the casting gives the nodes.
+    pub names: Memo<Names>,
     /// The layout chosen by the learner, which overrides the one in `config`.
     pub layout: RwSignal<Option<Arrangement>>,
     /// The learner's status in the lesson, or `None` on a page without one.
@@ -139,6 +141,7 @@ impl Session {
     /// Creates a session with no run and adds it to the context.
     pub fn provide() -> Session {
         let snapshot = RwSignal::new(Snapshot::empty());
+        let staging = RwSignal::new(Staging::default());
         let session = Session::from_signals(SessionSignals {
             engine: StoredValue::new(Engine::default()),
             snapshot,
@@ -169,7 +172,8 @@ impl Session {
             start_time: RwSignal::new(0.0),
             chart: NodeRef::new(),
             config: RwSignal::new(StageConfig::default()),
-            staging: RwSignal::new(Staging::default()),
+            staging,
+            names: Memo::new(move |_| Names::new(&staging.read().casting, &snapshot.read().view.nodes)),
             layout: RwSignal::new(None),
             lesson: RwSignal::new(None),
             restrictions: StoredValue::new(Restrictions::default()),
@@ -241,6 +245,11 @@ impl Session {
         self.with_timeline(|timeline| timeline.world().cast().clone()).unwrap_or_default()
     }
 
+    /// Returns the name on the stage of the node with the given id.
+    pub fn name(self, id: &str) -> String {
+        self.names.read().of(id).to_owned()
+    }
+
     /// Returns the scenario that the run started from.
     pub fn scenario(self) -> Option<Scenario> {
         self.with_timeline(|timeline| timeline.scenario().clone())
@@ -264,7 +273,7 @@ impl Session {
 
     /// Describes the event with the given 1-based number.
     pub fn narrate(self, number: u32) -> Option<Narration> {
-        self.with_timeline(|timeline| timeline.narrate(number)).flatten()
+        self.with_timeline(|timeline| self.names.read().narrate(timeline, number)).flatten()
     }
 
     /// Returns the state of `node` at the cursor.
@@ -284,7 +293,7 @@ impl Session {
                 return vec![];
             };
             let before = engine.previous_world.as_ref().and_then(|before| before.node_state(node));
-            outline(before.as_ref(), &current, world.cast(), toggled)
+            outline(before.as_ref(), &current, &self.names.read().rename(world.cast()), toggled)
         })
     }
 

@@ -170,7 +170,7 @@ fn Field(stage: StageContext) -> impl IntoView {
 #[component]
 fn EventSentence() -> impl IntoView {
     let session = use_session();
-    let narration = Memo::new(move |_| session.view().because.clone());
+    let narration = Memo::new(move |_| session.narration());
     view! {
         <p class="caption">
             {move || match narration.get() {

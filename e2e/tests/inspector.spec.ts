@@ -1,4 +1,4 @@
-// The inspector's State and Events tabs.
+// The inspector's State and Events tabs, and the names that Details uses.
 import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
@@ -74,4 +74,22 @@ test('runs a node’s timer early, and shows the fields of a message', async ({ 
   await player.stepUntil((view) => view.flights.length > 0);
   await player.message('RequestVote', 'S2', 'S1').press('Enter');
   await expect(state.locator('.why')).toContainText(/RequestVote from S2 to S1\s*term\s*1/);
+});
+
+test('Details uses the lesson’s names, and the API keeps the ids', { tag: '@core' }, async ({ page, player }) => {
+  await player.openWorkbench('raft-commit');
+  await player.perform('run until leader\ninvoke C1 write x=1');
+  expect((await player.view()).because?.text).toContain('C1 is asked to write x=1');
+  await expect(player.stage.locator('.caption')).toContainText('Ana is asked to write x=1');
+  await player.perform('run 100ms');
+  await expect(player.spacetime.locator('.lane-name')).toHaveText(['S1', 'S2', 'S3', 'Ana']);
+  for (const tab of ['State', 'Events', 'Checks'] as const) {
+    await expect(await player.inspect(tab), tab).toContainText('Ana');
+    await expect(page.getByRole('main'), tab).not.toContainText('C1');
+  }
+  await player.call('fork');
+  await page.getByRole('tab', { name: 'Compare' }).click();
+  await expect(page.getByRole('rowheader', { name: 'Ana' })).toBeVisible();
+  await player.stage.locator('#node-3').press('Enter');
+  await expect(page.getByRole('menu')).toHaveAccessibleName(/^Ana/);
 });

@@ -44,7 +44,7 @@ fn NodeState(player: LessonPlayer, node: String) -> impl IntoView {
     };
     view! {
         <div class="panel">
-            <h3>{tr!("What {node} knows")}</h3>
+            <h3>{move || tr!("What {node} knows", node = session.name(&node))}</h3>
             <dl>{rows}</dl>
         </div>
     }
@@ -91,9 +91,10 @@ fn Reachability(player: LessonPlayer) -> impl IntoView {
         };
         let row = |from: &NodeView| {
             let cells = servers.iter().map(|to| cell(from, to)).collect_view();
-            view! { <tr><th scope="row">{from.id.clone()}</th>{cells}</tr> }
+            view! { <tr><th scope="row">{session.name(&from.id)}</th>{cells}</tr> }
         };
-        let headers = servers.iter().map(|to| view! { <th scope="col">{to.id.clone()}</th> }).collect_view();
+        let headers =
+            servers.iter().map(|to| view! { <th scope="col">{session.name(&to.id)}</th> }).collect_view();
         let rows = servers.iter().map(row).collect_view();
         view! { <thead><tr><th scope="col">{tr!("from \\ to")}</th>{headers}</tr></thead><tbody>{rows}</tbody> }
     };
@@ -149,7 +150,7 @@ fn Clocks(player: LessonPlayer) -> impl IntoView {
             let time = move || format::local_time(true_time().saturating_add(offset));
             let sign = if offset > 0 { "+" } else { "" };
             let skew = (offset != 0).then(|| format!(" ({sign}{})", format::local_time(offset)));
-            view! { <dt>{node.id.clone()}</dt><dd><span class:chg=offset != 0>{time}{skew}</span></dd> }
+            view! { <dt>{session.name(&node.id)}</dt><dd><span class:chg=offset != 0>{time}{skew}</span></dd> }
         };
         clocks.map(row).collect_view()
     };

@@ -6,7 +6,7 @@ use faultline_model::{Duration, MsgId, Time};
 use faultline_player::pacing::{Advance, Pacing, format_approximate};
 use faultline_player::player::Input;
 use faultline_scene::{Gesture, Handle};
-use faultline_sim::{InFlightMessage, NodeView, Timeline, WorldView};
+use faultline_sim::{InFlightMessage, Narration, NodeView, Timeline, WorldView};
 
 use super::{Engine, Flow, Session, Snapshot, Target};
 use crate::ui::*;
@@ -337,19 +337,20 @@ impl Session {
     }
 
     /// Returns the narration of the event at the cursor.
-    pub fn narration(self) -> Option<String> {
-        self.snapshot
-            .with_untracked(|snapshot| snapshot.view.because.as_ref().map(|because| because.text.clone()))
+    pub fn narration(self) -> Option<Narration> {
+        let snapshot = self.snapshot.read();
+        if self.details.get() { self.narrate(snapshot.cursor) } else { snapshot.view.because.clone() }
     }
 
     /// Announces the event at the cursor to screen readers.
     pub fn announce_event(self) {
-        self.announce(self.narration().unwrap_or_else(|| tr!("The start of the run").to_owned()));
+        let sentence = untrack(|| self.narration()).map(|narration| narration.text);
+        self.announce(sentence.unwrap_or_else(|| tr!("The start of the run").to_owned()));
     }
 
     /// Announces the event at the cursor, followed by any note announced since `previous`.
     pub fn announce_event_with_note(self, previous: &str) {
-        let Some(sentence) = self.narration() else { return };
+        let Some(Narration { text: sentence, .. }) = untrack(|| self.narration()) else { return };
         let note = self.announcement.get_untracked();
         let note = if note == previous { "" } else { note.trim() };
         self.announce(format!("{sentence} {note}").trim());

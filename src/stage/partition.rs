@@ -61,7 +61,7 @@ pub fn Sketch(stage: StageContext) -> impl IntoView {
         let points: String = line.iter().map(|point| format!("{point} ")).collect();
         let groups = untrack(|| groups_for(stage, &line)).unwrap_or_default();
         let names: Vec<String> =
-            untrack(|| stage.session.view()).nodes.iter().map(|node| node.id.clone()).collect();
+            untrack(|| stage.session.view()).nodes.iter().map(|node| stage.session.name(&node.id)).collect();
         let label = (!stage.session.is_simplified()).then(|| format_groups(&groups, &names, MAX_LABEL_NAMES));
         let outline = |(index, group): (usize, &Vec<NodeId>)| {
             let cards = group.iter().filter_map(|&node| stage.card(node));

@@ -14,6 +14,7 @@ use std::sync::Arc;
 use build::RunData;
 use chart::Chart;
 use faultline_chunk::chunk;
+use faultline_scene::Names;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
 use leptos::html::Div;
@@ -107,7 +108,7 @@ fn process_batch(
         untrack(|| {
             panel.session.with_timeline(|timeline| {
                 let done = recorder.advance(timeline, BATCH_EVENTS);
-                done.then(|| build_charts(recorder, timeline, model))
+                done.then(|| build_charts(recorder, timeline, &panel.session.names.read(), model))
                     .ok_or((recorder.event_count(), timeline.len()))
             })
         })
@@ -137,18 +138,26 @@ fn set_charts(panel: Panel, charts: Vec<Chart>) {
     });
 }
 
-fn build_charts(recorder: &Recorder, timeline: &Timeline, model: Memo<DiagramModel>) -> Vec<Chart> {
+fn build_charts(
+    recorder: &Recorder,
+    timeline: &Timeline,
+    names: &Names,
+    model: Memo<DiagramModel>,
+) -> Vec<Chart> {
     let events = timeline.events();
     let from = timeline.start_time();
     let mut history = recorder.history();
     history.retain(|operation| operation.invoked_event > events.start());
+    for operation in &mut history {
+        operation.process = names.of(&operation.process).to_owned();
+    }
     let run = RunData {
         events,
         recorder,
         history: &history,
         from,
         until: events.last().map_or(from, |event| event.at),
-        name: &|node| timeline.world().cast().name(node).to_owned(),
+        name: &|node| names.of(timeline.world().cast().name(node)).to_owned(),
         hue: &|kind| model.with_untracked(|model| hue_attr(model.style(kind).hue)),
     };
     run.charts()

@@ -37,6 +37,7 @@ use faultline_chunk::chunk;
 pub use geometry::Frame;
 pub use model::DiagramModel;
 pub use state::RunKind;
+pub use state::gutter_width;
 
 use crate::ui::widgets::LazyPane;
 use crate::ui::*;

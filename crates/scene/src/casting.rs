@@ -57,6 +57,14 @@ pub struct Part {
     pub location: Option<[i32; 2]>,
 }
 
+impl Part {
+    /// Returns the name on the card of the node with the given id.
+    pub fn name_for(&self, id: &str) -> String {
+        let digits = id.trim_start_matches(|c: char| !c.is_ascii_digit());
+        self.name.as_ref().map_or_else(|| id.to_owned(), |name| name.replace("{n}", digits))
+    }
+}
+
 /// The display of local clocks on the cards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

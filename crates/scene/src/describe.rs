@@ -123,8 +123,7 @@ fn describe_node(
         Face::Overloaded => Hue::Red,
         _ => part.color.unwrap_or(view.hue),
     };
-    let digits = view.id.trim_start_matches(|c: char| !c.is_ascii_digit());
-    let name = part.name.as_ref().map_or_else(|| view.id.clone(), |name| name.replace("{n}", digits));
+    let name = part.name_for(&view.id);
     let pointer = |edge: &faultline_sim::EdgeView| {
         let target = world.nodes.iter().find(|node| node.id == edge.to)?;
         Some((target.node, translate(edge.label).to_owned()))

@@ -32,6 +32,7 @@ mod layout;
 mod legend;
 mod mark;
 mod messages;
+mod names;
 mod placement;
 mod props;
 mod queue_line;
@@ -57,6 +58,7 @@ pub use handle::{Gesture, Handle, MIN_HANDLE_DISTANCE};
 pub use layout::{Layout, plan, plan_comparison};
 pub use legend::Swatch;
 pub use mark::{Align, Icon, Mark, Shape};
+pub use names::Names;
 pub use requirements::Requirements;
 pub use scale::Scale;
 pub use scene::{

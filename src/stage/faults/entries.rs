@@ -5,6 +5,7 @@ mod node;
 
 use faultline_course::Verb;
 use faultline_i18n::tr;
+use faultline_scene::Names;
 use faultline_sim::{Action, AnyWorld, WorldView};
 
 use super::form::Form;
@@ -57,6 +58,7 @@ impl Entry {
 pub struct MenuContext<'a> {
     /// The current view of the world.
     pub view: &'a WorldView,
+    pub names: &'a Names,
     /// The stage configuration, including the fault palette.
     pub config: &'a StageConfig,
     /// The world, for trying out actions. If `None`, entries that need it are omitted.
@@ -79,10 +81,11 @@ pub fn entries(context: MenuContext<'_>, target: &Target) -> Option<(String, Vec
     match target {
         Target::Node(node) => {
             let view = context.view.nodes.get(node.index())?;
+            let name = context.names.of(&view.id);
             // A lesson may hide the role.
             let title = match faultline_i18n::translate(&view.role) {
-                "" => view.id.clone(),
-                role => format!("{}, {role}", view.id),
+                "" => name.to_owned(),
+                role => format!("{name}, {role}"),
             };
             Some((title, node::node_entries(view, context)))
         }
@@ -91,15 +94,19 @@ pub fn entries(context: MenuContext<'_>, target: &Target) -> Option<(String, Vec
             let title = tr!(
                 "{kind} from {from} to {to}",
                 kind = message.kind,
-                from = message.from.name,
-                to = message.to.name
+                from = context.names.of(&message.from.name),
+                to = context.names.of(&message.to.name)
             );
             Some((title, network::message_entries(message, context)))
         }
         Target::Link(from, to) => {
             let (forward, reverse) =
                 (network::find_link(context.view, *from, *to)?, network::find_link(context.view, *to, *from));
-            let title = tr!("link {from} to {to}", from = forward.from.name, to = forward.to.name);
+            let title = tr!(
+                "link {from} to {to}",
+                from = context.names.of(&forward.from.name),
+                to = context.names.of(&forward.to.name)
+            );
             Some((title, network::link_entries(forward, reverse, context.config)))
         }
         Target::Event(_) | Target::Kind(_) => None,
@@ -117,7 +124,7 @@ fn join_sections(mut first: Vec<Entry>, mut second: Vec<Entry>) -> Vec<Entry> {
 
 /// Returns the action that the shortcut `key` ("D" or "C") performs on `target`, if any.
 pub fn shortcut_action(view: &WorldView, config: &StageConfig, target: &Target, key: &str) -> Option<Action> {
-    let (_, items) = entries(MenuContext { view, config, world: None }, target)?;
+    let (_, items) = entries(MenuContext { names: &Names::default(), view, config, world: None }, target)?;
     items.into_iter().find(|entry| entry.shortcut == Some(key)).and_then(|entry| match entry.action {
         MenuAction::Apply(mut actions) if actions.len() == 1 => actions.pop(),
         _ => None,
@@ -142,7 +149,12 @@ mod tests {
     }
 
     fn menu_entries(world: &dyn AnyWorld, config: &StageConfig, target: &Target) -> Vec<Entry> {
-        entries(MenuContext { view: &world.view(), config, world: Some(world) }, target).unwrap_or_default().1
+        entries(
+            MenuContext { names: &Names::default(), view: &world.view(), config, world: Some(world) },
+            target,
+        )
+        .unwrap_or_default()
+        .1
     }
 
     fn labels(world: &dyn AnyWorld, config: &StageConfig, target: &Target) -> Vec<String> {

@@ -74,7 +74,7 @@ fn render_feedback(preview: Preview, error: String) -> View {
     let parts: Vec<View> = [
         preview.latency.map(|latency| density::view(&latency)),
         paragraph("form-line", preview.script_line),
-        paragraph("form-description", preview.description),
+        paragraph("form-description", use_session().names.read().in_text(&preview.description)),
         paragraph("error", error),
     ]
     .into_iter()
@@ -151,9 +151,11 @@ fn render_select(
     text: Signal<String>,
     set_value: Callback<(&'static str, String)>,
 ) -> View {
+    // An option may stand for a node.
+    let names = use_session().names.read();
     let option = |(value, label): (String, String)| {
         let option_value = value.clone();
-        let label = translate(&label).to_owned();
+        let label = names.of(translate(&label)).to_owned();
         view! { <option value=value selected=move || text.with(|text| *text == option_value)>{label}</option> }
     };
     let options: Vec<View> = options.into_iter().map(option).collect();

@@ -156,7 +156,12 @@ fn menu_contents(session: Session, target: &Target) -> Option<(String, Vec<Entry
     session.snapshot().with(|moment| {
         session.config.with(|config| {
             let build = |timeline: &Timeline| {
-                let context = MenuContext { view: &moment.view, config, world: Some(timeline.world()) };
+                let context = MenuContext {
+                    view: &moment.view,
+                    names: &session.names.read(),
+                    config,
+                    world: Some(timeline.world()),
+                };
                 entries(context, target)
             };
             session.with_timeline(build).flatten()

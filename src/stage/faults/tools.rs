@@ -104,15 +104,15 @@ fn CrashButtons() -> impl IntoView {
     let nodes = Memo::new(move |_| {
         let view = session.view();
         let nodes = view.nodes.iter().filter(|node| node.status != Status::Left);
-        nodes.map(|node| (node.node, node.id.clone(), node.status == Status::Down)).collect::<Vec<_>>()
+        nodes.map(|node| (node.node, session.name(&node.id), node.status == Status::Down)).collect::<Vec<_>>()
     });
     view! {
-        <For each=move || nodes.get() key=Clone::clone let((node, id, down))>
+        <For each=move || nodes.get() key=Clone::clone let((node, name, down))>
             <button class="chip" class:on=down on:click=move |_| {
                 session.act_or_warn(if down { Action::Restart(node, Disk::Kept) } else { Action::Crash(node) });
             }>
                 {if down { Icon::Restart.view() } else { Icon::Crash.view() }}
-                {if down { tr!("Restart {node}", node = id) } else { tr!("Crash {node}", node = id) }}
+                {if down { tr!("Restart {node}", node = name) } else { tr!("Crash {node}", node = name) }}
             </button>
         </For>
     }
@@ -124,8 +124,8 @@ fn node_select(
     nodes: Memo<Vec<(NodeId, String)>>,
     selected: RwSignal<Option<NodeId>>,
 ) -> View {
-    let option = move |(node, id): (NodeId, String)| {
-        view! { <option value=node.0 selected=move || selected.get() == Some(node)>{id}</option> }
+    let option = move |(node, name): (NodeId, String)| {
+        view! { <option value=node.0 selected=move || selected.get() == Some(node)>{name}</option> }
     };
     view! {
         <label class="field">
@@ -143,7 +143,11 @@ fn node_select(
 fn eligible_nodes(session: Session, is_eligible: fn(&NodeView) -> bool) -> Memo<Vec<(NodeId, String)>> {
     Memo::new(move |_| {
         let view = session.view();
-        view.nodes.iter().filter(|node| is_eligible(node)).map(|node| (node.node, node.id.clone())).collect()
+        view.nodes
+            .iter()
+            .filter(|node| is_eligible(node))
+            .map(|node| (node.node, session.name(&node.id)))
+            .collect()
     })
 }
 

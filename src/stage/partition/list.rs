@@ -66,6 +66,7 @@ fn GroupSelectors(session: Session) -> impl IntoView {
         now
     });
     let selector = move |index: usize, (_, name, client, _): Row| {
+        let name = session.name(&name);
         let choose = move |text: String| {
             rows.update(|rows| rows[index].3 = text.parse().unwrap_or(0).min(MAX_GROUPS));
         };

@@ -1,7 +1,8 @@
 //! A chain of related events, rendered as a list of buttons that select them.
 
 use faultline_model::format;
-use faultline_sim::{Event, Timeline};
+use faultline_scene::Names;
+use faultline_sim::Timeline;
 
 use crate::session::{Session, Target};
 use crate::ui::*;
@@ -19,19 +20,14 @@ pub struct ChainItem {
 
 impl ChainItem {
     /// Creates the item for an event.
-    pub fn new(timeline: &Timeline, event: u32, relation: impl Into<String>) -> ChainItem {
-        let (text, time) = match timeline.event(event) {
-            Some(record) => (headline(timeline, event, record), format::timestamp(record.at)),
+    pub fn new(timeline: &Timeline, names: &Names, event: u32, relation: impl Into<String>) -> ChainItem {
+        let (text, time) = match timeline.event(event).zip(names.narrate(timeline, event)) {
+            Some((record, narration)) => (narration.headline, format::timestamp(record.at)),
             None if event > 0 => (tr!("an earlier event").to_owned(), String::new()),
             None => (tr!("the start of the run").to_owned(), format::timestamp(faultline_model::Time::ZERO)),
         };
         ChainItem { event, relation: relation.into(), text, time }
     }
-}
-
-/// Describes an event without the rule that caused it.
-fn headline(timeline: &Timeline, event: u32, record: &Event) -> String {
-    timeline.world().narrate(record, timeline.action_at(event)).headline
 }
 
 /// Renders a chain. Clicking an item selects its event and calls `on_select`, without moving the cursor.

@@ -1,6 +1,5 @@
 //! Displays each property's verdict at the cursor, with its explanation and the event that last changed it.
 
-use faultline_model::NodeId;
 use faultline_sim::{LastChange, VerdictView};
 
 use super::evidence::{Evidence, Violation, use_evidence};
@@ -91,8 +90,8 @@ fn render_card(
         _ => tr!("can happen"),
     };
     let explanation = (!verdict.reason.is_empty())
-        .then(|| view! { <p class="verdict-reason">{verdict.reason.clone()}</p> });
-    let nodes = verdict.nodes.iter().map(|name| render_node_chip(session, name.clone())).collect_view();
+        .then(|| view! { <p class="verdict-reason">{session.names.read().in_text(&verdict.reason)}</p> });
+    let nodes = verdict.nodes.iter().map(|id| render_node_chip(session, id)).collect_view();
     let source = verdict.source.clone();
     let class = state.class();
     let headline = render_headline(&verdict);
@@ -108,7 +107,9 @@ fn render_card(
     let evidence_list = move || {
         let last_change = since.get().filter(|_| verdict.is_violated())?;
         session
-            .with_timeline(|timeline| Violation::from_property(timeline, &verdict, Some(last_change)))
+            .with_timeline(|timeline| {
+                Violation::from_property(timeline, &session.names.read(), &verdict, Some(last_change))
+            })
             .map(|violation| evidence.render_steps(violation))
     };
     view! {
@@ -124,15 +125,9 @@ fn render_card(
     }
 }
 
-/// Renders a button that highlights the named node on hover or focus and selects it on click.
-fn render_node_chip(session: Session, name: String) -> View {
-    let find_node = {
-        let name = name.clone();
-        move || -> Option<NodeId> {
-            untrack(|| session.view().nodes.iter().find(|node| node.id == name).map(|node| node.node))
-        }
-    };
-    let target = find_node().map(Target::Node);
+/// Renders a button that highlights a node on hover or focus and selects it on click.
+fn render_node_chip(session: Session, id: &str) -> View {
+    let target = untrack(|| session.cast()).find(id).map(Target::Node);
     let (click_target, hover_target, focus_target) = (target.clone(), target.clone(), target);
     view! {
         <button
@@ -144,7 +139,7 @@ fn render_node_chip(session: Session, name: String) -> View {
             on:focus=move |_| session.highlighted.set(focus_target.clone())
             on:blur=move |_| session.highlighted.set(None)
         >
-            {name}
+            {session.name(id)}
         </button>
     }
 }

@@ -4,6 +4,7 @@
 use faultline_check::checkers::{CheckResult, check_client_history};
 use faultline_check::history::History;
 use faultline_check::run::RunRecord;
+use faultline_scene::Names;
 use faultline_sim::{AnnotationRecord, Operation, Timeline};
 
 use super::evidence::{Evidence, Violation, use_evidence};
@@ -51,14 +52,14 @@ pub fn CheckerResults() -> impl IntoView {
             .enumerate()
             .map(|(index, verdict)| render_row(verdict, index == selected_index, selected))
             .collect_view();
-        let current = &verdicts[selected_index];
+        let (current, names) = (&verdicts[selected_index], session.names.read());
         view! {
             <section class="check-part" aria-labelledby="judges-heading">
                 <h2 id="judges-heading">{tr!("Checker results")}</h2>
                 <ul class="checks client-verdicts" role="list">{items}</ul>
-                <p class="result-summary checker-result" role="status">{render_explanation(current)}{render_last_change(session, current, &operations)}</p>
-                {(1..=MAX_OPERATIONS).contains(&operations.len()).then(|| render_intervals(&operations, current))}
-                {history.map(|history| render_order(&history, current))}
+                <p class="result-summary checker-result" role="status">{render_explanation(&names, current)}{render_last_change(session, current, &operations)}</p>
+                {(1..=MAX_OPERATIONS).contains(&operations.len()).then(|| render_intervals(&names, &operations, current))}
+                {history.map(|history| render_order(&names, &history, current))}
                 {render_evidence(session, evidence, current, &operations)}
             </section>
         }
@@ -102,10 +103,10 @@ fn render_row(verdict: &CheckResult, is_selected: bool, selected: RwSignal<Optio
 }
 
 /// Renders a verdict's explanation, formatting text between backticks as code.
-fn render_explanation(verdict: &CheckResult) -> View {
+fn render_explanation(names: &Names, verdict: &CheckResult) -> View {
     let CheckResult { name, reason, .. } = verdict;
     let reason = if reason.is_empty() { tr!("no violation found") } else { reason };
-    let text = format!("{}: {reason}.", translate(name));
+    let text = format!("{}: {}.", translate(name), names.in_text(reason));
     let render_segment = |(index, segment): (usize, &str)| match index % 2 {
         1 => view! { <code>{segment.to_owned()}</code> },
         _ => segment.to_owned().into_view(),
@@ -137,7 +138,9 @@ fn render_evidence(
     operations: &[Operation],
 ) -> View {
     let is_violated = verdict.holds == Some(false);
-    let collect = |timeline: &Timeline| Violation::from_check_result(timeline, verdict, operations);
+    let collect = |timeline: &Timeline| {
+        Violation::from_check_result(timeline, &session.names.read(), verdict, operations)
+    };
     let violation = is_violated.then(|| untrack(|| session.with_timeline(collect))).flatten();
     violation
         .filter(|violation| !violation.steps.is_empty())
@@ -146,11 +149,11 @@ fn render_evidence(
 }
 
 /// Renders the operations as an interval diagram, marking those that the checker blames.
-fn render_intervals(operations: &[Operation], verdict: &CheckResult) -> View {
+fn render_intervals(names: &Names, operations: &[Operation], verdict: &CheckResult) -> View {
     let interval = |(index, operation): (usize, &Operation)| {
         let label = format!("{} → {}", operation.call, operation.result.as_deref().unwrap_or("?"));
         Interval {
-            process: operation.process.clone(),
+            process: names.of(&operation.process).to_owned(),
             invoked: operation.invoked_event,
             returned: operation.returned_event,
             tooltip: label.clone(),
@@ -166,12 +169,12 @@ fn render_intervals(operations: &[Operation], verdict: &CheckResult) -> View {
 }
 
 /// Renders the checker's order of operations as a list.
-fn render_order(history: &History, verdict: &CheckResult) -> View {
+fn render_order(names: &Names, history: &History, verdict: &CheckResult) -> View {
     if verdict.order.is_empty() {
         return ().into_view();
     }
     let operations = history.operations();
-    let entry = |index: &usize| view! { <li>{operations[*index].describe()}</li> };
+    let entry = |index: &usize| view! { <li>{names.in_text(&operations[*index].describe())}</li> };
     let title = match verdict.holds {
         Some(true) => tr!("An order that explains every response"),
         _ => tr!("The longest valid order"),

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use faultline_check::checkers::CheckResult;
 use faultline_chunk::chunk;
 use faultline_model::{MilestoneRef, MsgId, NodeId, sort_by_key};
+use faultline_scene::Names;
 use faultline_sim::{Event, EventKind, LastChange, Operation, Timeline, VerdictView};
 
 use super::verdict_history::VerdictHistory;
@@ -55,21 +56,28 @@ pub struct Violation {
 
 impl Violation {
     /// Collects the evidence for a protocol property that is violated at the cursor.
-    pub fn from_property(timeline: &Timeline, verdict: &VerdictView, since: Option<LastChange>) -> Violation {
+    pub fn from_property(
+        timeline: &Timeline,
+        names: &Names,
+        verdict: &VerdictView,
+        since: Option<LastChange>,
+    ) -> Violation {
         let violating_event = match since {
             Some(LastChange::Event(event)) => Some(event),
             _ => None,
         };
         let mut steps: Vec<ChainItem> =
-            verdict.milestones.iter().filter_map(|mark| step_for_mark(timeline, *mark)).collect();
+            verdict.milestones.iter().filter_map(|mark| step_for_mark(timeline, names, *mark)).collect();
         if let Some(event) = violating_event {
             match steps.iter_mut().find(|step| step.event == event) {
                 Some(step) => step.relation = tr!("{fact}: this causes the violation", fact = step.relation),
                 None => {
                     let delivery = timeline.event(event).filter(|event| event.msg_id.is_some());
                     let send_event = delivery.map(|event| event.cause).filter(|cause| *cause > 0);
-                    steps.extend(send_event.map(|cause| ChainItem::new(timeline, cause, tr!("earlier"))));
-                    steps.push(ChainItem::new(timeline, event, tr!("this causes the violation")));
+                    steps.extend(
+                        send_event.map(|cause| ChainItem::new(timeline, names, cause, tr!("earlier"))),
+                    );
+                    steps.push(ChainItem::new(timeline, names, event, tr!("this causes the violation")));
                 }
             }
         }
@@ -78,7 +86,7 @@ impl Violation {
         Violation::new(
             timeline,
             translate(&verdict.sentence).to_owned(),
-            verdict.reason.clone(),
+            names.in_text(&verdict.reason),
             nodes,
             steps,
         )
@@ -87,6 +95,7 @@ impl Violation {
     /// Collects the evidence for a violation that a checker reported.
     pub fn from_check_result(
         timeline: &Timeline,
+        names: &Names,
         result: &CheckResult,
         operations: &[Operation],
     ) -> Violation {
@@ -94,15 +103,20 @@ impl Violation {
         let involved = indices.iter().filter_map(|&index| operations.get(index));
         let to_step = |operation: &Operation| {
             let response = operation.result.as_deref().unwrap_or(tr!("no response yet"));
-            let label = format!("{}: {} → {response}", operation.process, operation.call);
-            ChainItem::new(timeline, operation.returned_event.unwrap_or(operation.invoked_event), label)
+            let label = format!("{}: {} → {response}", names.of(&operation.process), operation.call);
+            ChainItem::new(
+                timeline,
+                names,
+                operation.returned_event.unwrap_or(operation.invoked_event),
+                label,
+            )
         };
         let mut steps: Vec<ChainItem> = involved.clone().map(to_step).collect();
-        steps.extend(events.iter().map(|&event| ChainItem::new(timeline, event, "")));
+        steps.extend(events.iter().map(|&event| ChainItem::new(timeline, names, event, "")));
         let client = |operation: &Operation| timeline.world().cast().find(&operation.process);
         let nodes = result.nodes.iter().copied().chain(involved.clone().filter_map(client)).collect();
         let mut violation =
-            Violation::new(timeline, translate(name).to_owned(), reason.clone(), nodes, steps);
+            Violation::new(timeline, translate(name).to_owned(), names.in_text(reason), nodes, steps);
         violation.events.extend(involved.map(|operation| operation.invoked_event));
         violation
     }
@@ -130,13 +144,13 @@ impl Violation {
 ///
 /// The crash matters for properties over the whole history. In the shortest run with two leaders in one
 /// term, the first leader crashes before the second is elected, yet election safety is still violated.
-fn step_for_mark(timeline: &Timeline, mark: MilestoneRef) -> Option<ChainItem> {
+fn step_for_mark(timeline: &Timeline, names: &Names, mark: MilestoneRef) -> Option<ChainItem> {
     let matches_mark = |fact: &faultline_model::Annotation| {
         *fact == faultline_model::Annotation::Milestone(mark.label, mark.number)
     };
     let annotation =
         timeline.annotations().find(|record| record.node == mark.node && matches_mark(&record.annotation))?;
-    let name = timeline.world().cast().name(mark.node);
+    let name = names.of(timeline.world().cast().name(mark.node));
     let events = timeline.events().after(annotation.event).until(timeline.cursor());
     let is_crash = |(_, event): &(u32, &Event)| {
         event.node == mark.node
@@ -148,7 +162,7 @@ fn step_for_mark(timeline: &Timeline, mark: MilestoneRef) -> Option<ChainItem> {
         Some((event, _)) => tr!("{fact} until it crashes in event {event}"),
         None => fact,
     };
-    Some(ChainItem::new(timeline, annotation.event, label))
+    Some(ChainItem::new(timeline, names, annotation.event, label))
 }
 
 /// A handle to the evidence for the page's run.
@@ -201,7 +215,10 @@ impl Evidence {
             {
                 let since = last_change(session, history, index);
                 session.with_timeline(|timeline| {
-                    highlights.add(&Violation::from_property(timeline, verdict, since), timeline)
+                    highlights.add(
+                        &Violation::from_property(timeline, &session.names.read(), verdict, since),
+                        timeline,
+                    )
                 });
             }
             if let Some(violation) = valid_selection(session, selected) {
@@ -372,7 +389,7 @@ mod tests {
         let last = timeline.cursor();
         let since = faultline_sim::verdict_changes(&timeline, last, last)[0];
         assert_eq!(since, LastChange::Event(last));
-        let violation = Violation::from_property(&timeline, &verdict, Some(since));
+        let violation = Violation::from_property(&timeline, &Names::default(), &verdict, Some(since));
         let labels: Vec<&str> = violation.steps.iter().map(|step| step.relation.as_str()).collect();
         assert_eq!(labels, ["S1 leads until it crashes in event 6", "S3 leads: this causes the violation"]);
         assert_eq!(violation.events, [3, last]);

@@ -92,7 +92,7 @@ pub fn DistanceHint() -> impl IntoView {
         }
     });
     let next_step_view = move || {
-        let step = state.with(next_step)?;
+        let step = session.names.read().in_text(&state.with(next_step)?);
         Some(if revealed.get() {
             view! { <p class="distance-result" role="status">{tr!("Next: {step}")}</p> }
         } else {

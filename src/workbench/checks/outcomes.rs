@@ -3,6 +3,7 @@
 use super::search_form::format_stats;
 use super::search_panel::{Outcome, SearchPanel, summarize};
 use crate::platform::worker::SearchEnd;
+use crate::session::use_session;
 use crate::ui::*;
 
 /// Renders the search results, newest first.
@@ -31,9 +32,10 @@ fn render_outcome(search_panel: SearchPanel, outcome: Outcome) -> View {
         SearchEnd::Exhausted => ("outcome good", "✓"),
         _ => ("outcome open", "○"),
     };
-    let heading = summarize(&result);
+    let names = use_session().names.read();
+    let heading = names.in_text(&summarize(&result));
     let counterexample = result.finding.clone().map(|finding| {
-        let steps = finding.narration.into_iter().map(|sentence| view! { <li>{sentence}</li> }).collect_view();
+        let steps = finding.narration.into_iter().map(|sentence| view! { <li>{names.in_text(&sentence)}</li> }).collect_view();
         let open = move |from_start: bool| move |_| search_panel.open_counterexample(number, from_start);
         view! {
             <p class="result-property">{tr!("Violated property:")}" "<code>{finding.property}</code></p>

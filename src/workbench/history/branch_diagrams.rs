@@ -11,10 +11,8 @@ use leptos::html::Div;
 use crate::session::Session;
 use crate::ui::widgets::hue_attr;
 use crate::ui::*;
-use crate::workbench::spacetime::{DiagramModel, Drawing, Frame};
+use crate::workbench::spacetime::{DiagramModel, Drawing, Frame, gutter_width};
 
-/// The width of the name column.
-const GUTTER_PX: f64 = 58.0;
 /// The spacing between lanes.
 const GAP_PX: f64 = 22.0;
 /// The margin above each diagram's first lane.
@@ -133,19 +131,20 @@ pub fn render_diagrams(session: Session, pair: Arc<BranchPair>) -> View {
             </button>
         }
     };
+    let gutter = gutter_width(&pair.sides[0].model.names);
     let lanes = pair.sides[0].model.names.len();
     let diagram_height = TOP_PX + GAP_PX * lanes.saturating_sub(1) as f64 + BOTTOM_PX;
     let name = tr!("Branches A and B on a shared time axis. {summary}", summary = pair.summary);
     let content = move || {
         let (left, span) = window.get();
-        let plot_width = (width.get() - GUTTER_PX).max(1.0);
+        let plot_width = (width.get() - gutter).max(1.0);
         let frame = Frame::evenly_spaced(lanes, TOP_PX, GAP_PX).with_time_scale(left, span / plot_width);
         draw(&pair, &frame, plot_width, diagram_height)
     };
     let now = move || {
         let (left, span) = window.get();
-        let x = GUTTER_PX + (session.display_time.get() - left) * (width.get() - GUTTER_PX).max(1.0) / span;
-        format!("translate({:.1},0)", x.max(GUTTER_PX - 2.0))
+        let x = gutter + (session.display_time.get() - left) * (width.get() - gutter).max(1.0) / span;
+        format!("translate({:.1},0)", x.max(gutter - 2.0))
     };
     view! {
         <div class="plots">
@@ -176,6 +175,7 @@ pub fn render_diagrams(session: Session, pair: Arc<BranchPair>) -> View {
 /// Draws everything except the current-time line.
 fn draw(pair: &BranchPair, frame: &Frame, width: f64, height: f64) -> View {
     let window = (frame.time(0.0), frame.time(width));
+    let gutter = gutter_width(&pair.sides[0].model.names);
     let divergence_x = frame.x(pair.diverged_at).clamp(0.0, width);
     let diagrams = pair.sides.iter().enumerate().map(|(index, side)| {
         let Side { model, first_difference } = side;
@@ -187,7 +187,7 @@ fn draw(pair: &BranchPair, frame: &Frame, width: f64, height: f64) -> View {
             let y = frame.y(NodeId(lane as u16));
             view! {
                 <text class="lane-name" x="16" y=y + 4.0>{name.clone()}</text>
-                <line class="lane" x1=GUTTER_PX x2=GUTTER_PX + width y1=y y2=y/>
+                <line class="lane" x1=gutter x2=gutter + width y1=y y2=y/>
             }
         };
         let ring = first_difference.filter(|(_, at)| (window.0..=window.1).contains(at)).map(|(node, at)| {
@@ -196,10 +196,10 @@ fn draw(pair: &BranchPair, frame: &Frame, width: f64, height: f64) -> View {
         let letter = ["A", "B"][index];
         view! {
             <g transform=format!("translate(0,{:.1})", height * index as f64)>
-                <rect class="diverged-region" x=GUTTER_PX + divergence_x y="6" width=width - divergence_x height=height - 10.0/>
+                <rect class="diverged-region" x=gutter + divergence_x y="6" width=width - divergence_x height=height - 10.0/>
                 <text class="branch-label" x="2" y=frame.y(NodeId(0)) + 4.0>{letter}</text>
                 {model.names.iter().enumerate().map(lane).collect_view()}
-                <svg x=GUTTER_PX y="0" width=width height=height>
+                <svg x=gutter y="0" width=width height=height>
                     {strokes.collect_view()}
                     {ring}
                 </svg>
@@ -207,7 +207,7 @@ fn draw(pair: &BranchPair, frame: &Frame, width: f64, height: f64) -> View {
         }
     });
     let label = |fraction: f64| {
-        let x = GUTTER_PX + width * fraction;
+        let x = gutter + width * fraction;
         view! { <text class="tick-text" x=x y="11">{format::timestamp(frame.time(width * fraction))}</text> }
     };
     view! {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use faultline_model::{format, sort_by_key};
+use faultline_scene::Names;
 use faultline_sim::{BranchView, Comparison, NodeView, Timeline, VerdictView};
 
 use super::branch_diagrams::{BranchPair, render_diagrams};
@@ -39,7 +40,7 @@ pub fn Compare() -> impl IntoView {
     let results = Memo::new(move |_| {
         session.events_revision();
         let (a, b) = pair.get()?;
-        untrack(|| session.with_timeline(|timeline| compare_branches(timeline, a, b)))
+        untrack(|| session.with_timeline(|timeline| compare_branches(timeline, &session.names.read(), a, b)))
     });
     let model = DiagramModel::for_session(session);
     let diagrams = move || {
@@ -99,7 +100,7 @@ fn branch_menu(
         let index = branch.index;
         view! {
             <option value=index selected=move || selected() == Some(index)>
-                {format!("{} · {}", index + 1, branch.label)}
+                {format!("{} · {}", index + 1, session.names.read().in_text(&branch.label))}
             </option>
         }
     };
@@ -119,8 +120,9 @@ fn branch_menu(
     }
 }
 
-fn compare_branches(timeline: &Timeline, a: usize, b: usize) -> ComparisonTable {
-    let comparison = timeline.compare(a, b);
+fn compare_branches(timeline: &Timeline, names: &Names, a: usize, b: usize) -> ComparisonTable {
+    let mut comparison = timeline.compare(a, b);
+    comparison.summary = names.in_text(&comparison.summary);
     let ends = [a, b].map(|index| timeline.world_on(index, u32::MAX).view());
     let [end_a, end_b] = &ends;
     let mut rows = vec![Row {
@@ -135,7 +137,7 @@ fn compare_branches(timeline: &Timeline, a: usize, b: usize) -> ComparisonTable 
         let sides = [a, b];
         Some(Row {
             label: translate(&a.sentence).to_owned(),
-            sides: sides.map(describe_verdict),
+            sides: sides.map(|verdict| names.in_text(&describe_verdict(verdict))),
             violated: sides.map(VerdictView::is_violated),
         })
     });
@@ -144,10 +146,11 @@ fn compare_branches(timeline: &Timeline, a: usize, b: usize) -> ComparisonTable 
     let node_count = end_a.nodes.len().max(end_b.nodes.len());
     let nodes = (0..node_count).map(|node| {
         let sides = ends.each_ref().map(|end| end.nodes.get(node));
-        let label = sides.into_iter().flatten().next().map(|node| node.id.clone()).unwrap_or_default();
+        let label =
+            sides.into_iter().flatten().next().map(|node| names.of(&node.id).to_owned()).unwrap_or_default();
         Row {
             label,
-            sides: sides.map(|node| node.map(summarize_node).unwrap_or_default()),
+            sides: sides.map(|node| names.in_text(&node.map(summarize_node).unwrap_or_default())),
             violated: [false; 2],
         }
     });

@@ -55,13 +55,22 @@ fn EventList() -> impl IntoView {
             top.set(f64::from(list.scroll_top()));
         }
     };
-    // Event numbers are reused across branches and runs, so the key includes the event's identity.
+    // Event numbers are reused across branches and runs, so the key includes the event's identity and wording.
     let row_keys = Memo::new(move |_| {
         let branch = session.branches().iter().position(|branch| branch.current);
         let key = |row: usize| {
             let number = session.start() + row as u32 + 1;
             let event = session.event(number)?;
-            Some((row, number, branch, event.at, event.node, event.kind, event.msg_id))
+            Some((
+                row,
+                number,
+                branch,
+                event.at,
+                event.node,
+                event.kind,
+                event.msg_id,
+                session.narrate(number)?.text,
+            ))
         };
         rows.get().filter_map(key).collect::<Vec<_>>()
     });
@@ -76,7 +85,7 @@ fn EventList() -> impl IntoView {
                         preserve_focus("data-row");
                         row_keys.get()
                     }
-                    key=|event| *event
+                    key=Clone::clone
                     children=move |(row, number, ..)| view! { <EventRow session row number count/> }
                 />
             </ol>

@@ -28,7 +28,8 @@ pub fn Next(session: Session, node: Memo<Option<NodeId>>) -> impl IntoView {
 fn item(session: Session, next: &NextView, due: String) -> View {
     let action = next.action.clone();
     let target = next.msg_id.map_or(Target::Node(next.node.node), Target::Msg);
-    let name = tr!("Run now: {event}", event = next.text);
+    let text = session.names.read().in_text(&next.text);
+    let name = tr!("Run now: {event}", event = text);
     let run = move |_| {
         session.pause();
         session.act_or_warn(action.clone());
@@ -38,7 +39,7 @@ fn item(session: Session, next: &NextView, due: String) -> View {
             on:mouseenter=move |_| session.highlighted.set(Some(target.clone()))
             on:mouseleave=move |_| session.highlighted.set(None)
         >
-            <span class="next-text">{next.text.clone()}<span class="next-due">{due}</span></span>
+            <span class="next-text">{text}<span class="next-due">{due}</span></span>
             <button type="button" class="chip" aria-label=name on:click=run>{tr!("Run now")}</button>
         </li>
     }

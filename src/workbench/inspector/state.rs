@@ -46,7 +46,7 @@ fn displayed_node(session: Session) -> Option<NodeId> {
 #[component]
 fn NodePicker(session: Session, displayed: Memo<Option<NodeId>>) -> impl IntoView {
     let names = Memo::new(move |_| {
-        session.view().nodes.iter().map(|node| (node.node, node.id.clone())).collect::<Vec<_>>()
+        session.view().nodes.iter().map(|node| (node.node, session.name(&node.id))).collect::<Vec<_>>()
     });
     let toggle = move |node: NodeId| {
         let was_selected = session.selected.get_untracked() == Some(Target::Node(node));
@@ -121,7 +121,7 @@ fn Table(
         };
         Some(view! {
             <h2 class="node-name">
-                {view.id}<span class="node-role">{translate(&view.role).to_owned()}</span>
+                {session.name(&view.id)}<span class="node-role">{translate(&view.role).to_owned()}</span>
                 {status.map(|status| view! { <span class="node-health">{status}</span> })}
                 <span class="node-note">{move || match (pinned(), session.cursor()) {
                     (true, _) => tr!("selected"),
@@ -233,7 +233,7 @@ fn selected_message(session: Session) -> Option<View> {
     let view = session.view();
     let message = view.in_flight.iter().find(|message| message.msg_id == id)?;
     let payload = session.with_timeline(|timeline| timeline.world().payload(id))??;
-    let cast = session.cast();
+    let cast = session.names.read().rename(&session.cast());
     let (from, to) = (cast.name(message.from.node), cast.name(message.to.node));
     let field = |row: Row| view! { <tr><th scope="row">{row.label}</th><td>{value(row.runs)}</td></tr> };
     let fields = rows(None, &payload, &cast).into_iter().map(field).collect_view();

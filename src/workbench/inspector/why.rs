@@ -2,6 +2,7 @@
 //! Browsing the chain doesn't move the cursor.
 
 use faultline_model::{NodeId, format};
+use faultline_scene::Names;
 use faultline_sim::{CauseKind, Narration, TextRun, Timeline, cause_chain, effects, rows};
 
 use super::state::{narration_card, value};
@@ -39,25 +40,27 @@ pub fn Why(event: u32) -> impl IntoView {
     let revision = Memo::new(move |_| session.events_revision());
     let details = Memo::new(move |_| {
         revision.get();
-        untrack(|| session.with_timeline(|timeline| explain(timeline, event))).flatten()
+        let names = session.names.read();
+        untrack(|| session.with_timeline(|timeline| explain(timeline, &names, event))).flatten()
     });
     move || details.get().map(|details| render(session, event, details))
 }
 
-fn explain(timeline: &Timeline, event: u32) -> Option<EventDetails> {
+fn explain(timeline: &Timeline, names: &Names, event: u32) -> Option<EventDetails> {
     let events = timeline.events();
     let record = *events.get(event)?;
     let causes = cause_chain(events, event);
-    let steps = causes.iter().map(|cause| ChainItem::new(timeline, cause.event, cause_label(cause.kind)));
+    let steps =
+        causes.iter().map(|cause| ChainItem::new(timeline, names, cause.event, cause_label(cause.kind)));
     Some(EventDetails {
         time: format::timestamp(record.at),
-        narration: timeline.narrate(event)?,
-        node: timeline.world().cast().name(record.node).to_owned(),
+        narration: names.narrate(timeline, event)?,
+        node: names.of(timeline.world().cast().name(record.node)).to_owned(),
         causes: steps.collect(),
-        changes: changes(timeline, event, record.node),
+        changes: changes(timeline, names, event, record.node),
         effects: effects(events, event, MAX_EFFECTS)
             .into_iter()
-            .map(|effect| ChainItem::new(timeline, effect, ""))
+            .map(|effect| ChainItem::new(timeline, names, effect, ""))
             .collect(),
     })
 }
@@ -74,12 +77,12 @@ fn cause_label(kind: CauseKind) -> &'static str {
 }
 
 /// Returns the fields of `node`'s state that `event` changed.
-fn changes(timeline: &Timeline, event: u32, node: NodeId) -> Vec<Change> {
+fn changes(timeline: &Timeline, names: &Names, event: u32, node: NodeId) -> Vec<Change> {
     let [before, after] = [event - 1, event].map(|event| timeline.world_after(event));
     let (Some(old_state), Some(new_state)) = (before.node_state(node), after.node_state(node)) else {
         return vec![];
     };
-    let cast = after.cast();
+    let cast = &names.rename(after.cast());
     let old_rows = rows(None, &old_state, cast);
     let old_value = |label: &str| {
         let row = old_rows.iter().find(|row| row.label == label);

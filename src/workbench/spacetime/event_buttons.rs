@@ -126,6 +126,7 @@ pub fn EventButtons(
         };
         let name = Memo::new(move |_| {
             node_count.get();
+            session.names.track();
             untrack(|| session.narrate(event)).map(|narration| narration.text).unwrap_or_default()
         });
         let current = Memo::new(move |_| session.cursor() == event);

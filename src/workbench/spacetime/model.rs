@@ -1,6 +1,7 @@
 //! The diagram's model of the current branch, updated incrementally from the session's timeline.
 
 use faultline_model::{Cast, NodeId};
+use faultline_scene::Names;
 use faultline_sim::{Action, Causality, Event, Intervention, NodeView, Scenario, Timeline};
 
 use super::axis::Axis;
@@ -40,6 +41,7 @@ pub struct DiagramModel {
     /// The latest epoch of each node.
     last_epochs: Vec<Option<u64>>,
     options: ModelOptions,
+    stage_names: Names,
     palette: Palette,
     /// The inputs of the run that `trace` was built from.
     scenario: Scenario,
@@ -63,7 +65,8 @@ impl DiagramModel {
         Memo::new_owning(move |old: Option<DiagramModel>| {
             // Memos are lazy, so this one must be read, not just tracked, to report changes.
             revision.get();
-            let old = old.unwrap_or_default().reconfigure(options.get());
+            let mut old = old.unwrap_or_default().reconfigure(options.get());
+            old.stage_names = session.names.get();
             let version = old.version;
             let new = untrack(|| session.with_timeline(|timeline| old.sync(timeline))).unwrap_or_default();
             let changed = new.version != version;
@@ -99,11 +102,11 @@ impl DiagramModel {
         let scenario = timeline.scenario();
         // Nodes that join after the cursor need their lanes too.
         let end = (timeline.cursor() < timeline.len()).then(|| timeline.world_after(timeline.len()));
-        let cast = end.as_deref().unwrap_or(world).cast();
+        let cast = &self.stage_names.rename(end.as_deref().unwrap_or(world).cast());
         let is_prefix = self.branch == branch
             && self.scenario == *scenario
             && timeline.interventions().starts_with(&self.interventions)
-            && self.names.len() == cast.len()
+            && self.names == names(cast)
             && self.trace.start() == events.start()
             && events.get(self.trace.len()) == self.last_event.as_ref();
         if !is_prefix {
@@ -115,6 +118,7 @@ impl DiagramModel {
                 generation,
                 palette,
                 options: self.options,
+                stage_names: self.stage_names,
                 ..DiagramModel::default()
             };
             self.scenario = scenario.clone();

@@ -261,7 +261,7 @@ fn message_of(model: &DiagramModel, event: u32) -> Option<MsgId> {
 }
 
 /// Returns the width needed for the longest name, in pixels.
-fn gutter_width(names: &[String]) -> f64 {
+pub fn gutter_width(names: &[String]) -> f64 {
     /// The font of `.lane-name` in `spacetime.css`.
     const FONT: Font = Font { size: 13.0, bold: false };
     let widest = names.iter().map(|name| FONT.width(name)).fold(0.0, f64::max);

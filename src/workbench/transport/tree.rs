@@ -69,7 +69,8 @@ pub fn BranchTree() -> impl IntoView {
 }
 
 fn row(session: Session, branches: Memo<Vec<BranchView>>, branch: BranchView) -> View {
-    let BranchView { index, current, length, label, .. } = branch;
+    let BranchView { index, current, length, label, named, .. } = branch;
+    let label = if named { label } else { session.names.read().in_text(&label) };
     let count = branches.with_untracked(Vec::len);
     view! {
         <li>
