@@ -11,7 +11,10 @@ mod records;
 mod search;
 mod subscribe;
 
+use std::sync::Arc;
+
 use faultline_chunk::chunk;
+use faultline_sim::{Timeline, WorldView};
 use js_sys::{Function, Object, Promise, Reflect};
 use serde::Serialize;
 use wasm_bindgen::closure::Closure;
@@ -19,7 +22,10 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::MessageEvent;
 
 pub use self::post::emit;
-use crate::session::{LessonStatus, Session};
+use crate::session::{
+    Controller, CurrentLesson, CurrentRun, LessonStatus, Navigator, Playback, RunEditor, ViewMode,
+    use_controller, use_current_lesson, use_editor, use_navigator, use_playback, use_run, use_view_mode,
+};
 use crate::ui::widgets::{ThemeState, use_theme, when_fetched};
 use crate::ui::*;
 
@@ -63,10 +69,27 @@ enum CallKind {
 /// The page state that API calls operate on.
 #[derive(Clone, Copy)]
 struct Page {
-    session: Session,
+    run: CurrentRun,
+    navigator: Navigator,
+    playback: Playback,
+    editor: RunEditor,
+    mode: ViewMode,
+    controller: Controller,
+    lesson: CurrentLesson,
     theme_state: ThemeState,
     /// The preferred height of an embed, in pixels. `None` for a standalone page.
     height: Option<Signal<f64>>,
+}
+
+impl Page {
+    /// Returns the world at the cursor, without the lesson's simplified labels.
+    fn view(self) -> Arc<WorldView> {
+        if self.mode.shows_details() {
+            self.run.view()
+        } else {
+            Arc::new(self.run.with_timeline(Timeline::view).unwrap_or_default())
+        }
+    }
 }
 
 /// State buffered while the API chunk loads, since the learner can answer questions before then.
@@ -81,16 +104,28 @@ struct Backlog {
 chunk! { api: fn installer() -> fn(Page, Backlog) { install_now } }
 
 /// Loads the API chunk, then defines `window.faultline` and starts listening for messages.
-pub fn install(session: Session) {
-    fetch_and_install(Page { session, theme_state: use_theme(), height: None });
+pub fn install() {
+    fetch_and_install(None);
 }
 
 /// Like [`install`], for an embed whose preferred height is `height` pixels.
-pub fn install_embed(session: Session, height: Signal<f64>) {
-    fetch_and_install(Page { session, theme_state: use_theme(), height: Some(height) });
+pub fn install_embed(height: Signal<f64>) {
+    fetch_and_install(Some(height));
 }
 
-fn fetch_and_install(page: Page) {
+fn fetch_and_install(height: Option<Signal<f64>>) {
+    let lesson = use_current_lesson();
+    let page = Page {
+        run: use_run(),
+        navigator: use_navigator(),
+        playback: use_playback(),
+        editor: use_editor(),
+        mode: use_view_mode(),
+        controller: use_controller(),
+        lesson,
+        theme_state: use_theme(),
+        height,
+    };
     let backlog = StoredValue::new(Some(Backlog::default()));
     on_window(leptos::ev::message, move |event| {
         backlog.update_value(|slot| slot.iter_mut().for_each(|state| state.messages.push(event.clone())));
@@ -98,7 +133,7 @@ fn fetch_and_install(page: Page) {
     effect(move |_| {
         backlog.update_value(|slot| {
             if let Some(Backlog { lesson: lesson @ None, .. }) = slot {
-                *lesson = page.session.lesson.get();
+                *lesson = page.lesson.status().as_deref().cloned();
             }
         });
     });
@@ -117,7 +152,7 @@ fn install_now(page: Page, Backlog { lesson, messages }: Backlog) {
     for (name, kind) in CALLS {
         let call = Closure::<dyn Fn(JsValue) -> Result<JsValue, JsValue>>::new(move |argument| match kind {
             CallKind::Sync => calls::call_sync(page, name, &argument).map_err(|reason| js_error(&reason)),
-            CallKind::Async => Ok(promise(page.session, name, argument).into()),
+            CallKind::Async => Ok(promise(page, name, argument).into()),
         });
         // The closure is leaked on purpose: the API lives as long as the page.
         set_property(&api, name, &call.into_js_value());
@@ -129,9 +164,9 @@ fn install_now(page: Page, Backlog { lesson, messages }: Backlog) {
 }
 
 /// Wraps an asynchronous call in a promise.
-fn promise(session: Session, name: &'static str, argument: JsValue) -> Promise {
+fn promise(page: Page, name: &'static str, argument: JsValue) -> Promise {
     wasm_bindgen_futures::future_to_promise(async move {
-        calls::call_async(session, name, argument).await.map_err(|reason| js_error(&reason))
+        calls::call_async(page, name, argument).await.map_err(|reason| js_error(&reason))
     })
 }
 
@@ -145,7 +180,7 @@ fn version() -> JsValue {
     let version = Version {
         app: env!("CARGO_PKG_VERSION"),
         run: faultline_sim::Run::VERSION,
-        digest: faultline_sim::Timeline::DIGEST,
+        digest: Timeline::DIGEST,
     };
     to_js(&version).unwrap_or_default()
 }

@@ -49,7 +49,7 @@ use wasm_bindgen_futures::JsFuture;
 use crate::platform::location::collection;
 use crate::platform::progress::ProgressStore;
 use crate::platform::{language, prerender};
-use crate::session::{Session, SessionError, Severity, StepDirection, use_session};
+use crate::session::{StepDirection, use_startup, use_view_mode};
 use crate::shell::keys;
 use crate::ui::widgets::{LazyPane, lazy, lazy_from};
 use crate::ui::*;
@@ -70,10 +70,10 @@ pub fn LessonPane(
 /// The pane for a lesson in an embed, where Page Down and Page Up turn its steps.
 #[component]
 pub fn EmbeddedLessonPane(slug: String, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
-    let (lesson, presenting) = (load(slug.clone(), step, LessonPlayer::resume), use_session().presenting);
+    let (lesson, mode) = (load(slug.clone(), step, LessonPlayer::resume), use_view_mode());
     let player = lesson.player;
     keys::on_page_key(move |direction| {
-        !presenting.get()
+        !mode.is_presenting()
             && matches!(player.get(), Some(Ok(player)) if paging::turn_lesson(player, direction))
     });
     render_lesson(&slug, lesson)
@@ -115,12 +115,11 @@ pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<Screen>
     );
     effect(move |_| match player.get() {
         Some(Err(why)) => {
-            use_session()
-                .notify(Severity::Warning, tr!("The lesson could not be loaded: {reason}.", reason = why));
+            notify(Severity::Warning, tr!("The lesson could not be loaded: {reason}.", reason = why));
         }
         Some(Ok(player)) => {
             if let Some(notice) = language_notice(player) {
-                use_session().notify(Severity::Info, notice);
+                notify(Severity::Info, notice);
             }
             player.send(Input::Demonstrate);
         }
@@ -136,12 +135,12 @@ struct LoadingLesson {
 }
 
 /// A function that puts a downloaded lesson on the stage, such as [`LessonPlayer::resume`].
-type Start = fn(Session, ProgressStore, Lesson, Option<Screen>) -> LessonPlayer;
+type Start = fn(ProgressStore, Lesson, Option<Screen>) -> LessonPlayer;
 
 /// Downloads a lesson and starts it.
 fn load(slug: String, step: Option<Screen>, start: Start) -> LoadingLesson {
     let store = ProgressStore::provide();
-    let session = use_session();
+    let startup = use_startup();
     let attempts = RwSignal::new(0u32);
     let owner = Owner::current().unwrap_or_default();
     let player = RwSignal::new(None::<Result<LessonPlayer, String>>);
@@ -152,14 +151,12 @@ fn load(slug: String, step: Option<Screen>, start: Start) -> LoadingLesson {
         leptos::task::spawn_local(async move {
             let fetched = fetch_from(collection().unwrap_or("lesson"), &name).await;
             let ready = match &fetched {
-                Ok(lesson) => {
-                    session.fetch_protocols(lesson.first_protocol()).await.map_err(|SessionError(why)| why)
-                }
+                Ok(lesson) => startup.fetch_protocols(lesson.first_protocol()).await,
                 Err(_) => Ok(()),
             };
             let fetched = ready.and(fetched);
             // The player lives as long as the page, not as long as this task.
-            let begun = owner.with(|| fetched.map(|lesson| start(session, store, lesson, step)));
+            let begun = owner.with(|| fetched.map(|lesson| start(store, lesson, step)));
             let lesson = begun.as_ref().ok().map(|player| player.lesson());
             player.set(Some(begun));
             if let Some(lesson) = lesson {
@@ -274,9 +271,10 @@ pub fn Pane(
     #[prop(default = None)]
     more: Option<LazyPane>,
 ) -> impl IntoView {
+    let mode = use_view_mode();
     provide_context(player);
     worksheet::listen(player);
-    move || match player.session().presenting.get() {
+    move || match mode.is_presenting() {
         true => lazy_from(tr!("The lesson"), move || slides::fetch(player)),
         false => untrack(|| reading_pane(player, more.as_ref())),
     }

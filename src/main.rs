@@ -1,7 +1,7 @@
 //! The web app's entry point, which replaces the static HTML with the page that the URL selects.
 //!
 //! The app renders views from `faultline_sim` and forwards user input to it. It must never depend on a
-//! specific protocol, and only [`session::Session`] may modify a world.
+//! specific protocol, and only [`session`] may modify a world.
 
 mod api;
 mod lesson;

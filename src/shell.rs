@@ -18,20 +18,22 @@ use web_sys::Element;
 
 use crate::platform::exchange::{Exchange, ExchangeStatusBar};
 use crate::platform::page_url::PageUrl;
-use crate::session::{Pane, Session, ThrottledPane, frame_loop, use_session};
+use crate::platform::visit::{self, Start};
+use crate::session::{self, ThrottledPane, use_run, use_stage_setup, use_view_mode};
 use crate::shell::lesson_header::LessonHeader;
 pub use crate::shell::lesson_header::{details_button, details_were_open};
 use crate::shell::sheets::load_sheet;
 pub use crate::shell::sheets::{Sheet, copy_to_clipboard};
 pub use crate::shell::snippet::{Snippet, SnippetFormat};
 pub use crate::shell::transport::CompactTransport;
-use crate::ui::widgets::{LazyPane, LiveRegion, deferred, focus_on, lazy};
+use crate::ui::widgets::{LazyPane, deferred, focus_on, lazy};
 use crate::ui::*;
 use crate::workbench::checks;
 use crate::workbench::history::{History, StageOrHistory};
 use crate::workbench::inspector::Inspector;
 use crate::workbench::spacetime::load_diagram;
 use crate::workbench::transport::Transport;
+use crate::workbench::{Pane, Panes, use_panes};
 
 /// The titles and links in a player's header.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,17 +49,25 @@ pub struct Heading {
 }
 
 /// Creates the page's session, applies the URL's settings and starts the playback loop.
-pub fn start_session(url: &PageUrl) -> Session {
-    let session = Session::provide();
-    checks::Evidence::provide(session);
-    checks::provide(session);
-    url.apply_to(session);
-    // A presentation in a frame doesn't record itself in the URL.
-    crate::platform::visit::keep("presenting", session.presenting);
-    Exchange::provide(&url.page, Some(session));
-    frame_loop::run();
+pub fn start_session(url: &PageUrl) {
+    session::provide();
+    Panes::provide();
+    checks::Evidence::provide();
+    checks::provide();
+    url.apply();
+    keep_presenting();
+    Exchange::provide(&url.page);
+    session::start_clock();
     prefetch();
-    session
+}
+
+/// Resumes a presentation after a restart. One in a frame doesn't record itself in the URL.
+fn keep_presenting() {
+    let mode = use_view_mode();
+    if let Some(is_presenting) = visit::take("presenting").filter(|_| visit::start() == Start::Restart) {
+        mode.set_presenting(is_presenting);
+    }
+    effect(move |_| visit::save("presenting", &mode.is_presenting()));
 }
 
 /// Prefetches the sheets and the workbench shortly after startup, so that they open without a delay.
@@ -80,9 +90,9 @@ pub async fn fetch_workbench() {
 chunk! {
     panes: fn load_workbench() -> LazyPane {
         Rc::new(|| view! {
-            <div class="pane pane-inspector"><Provider value=use_session().throttled(ThrottledPane::Inspector)><Inspector/></Provider></div>
+            <div class="pane pane-inspector"><Provider value=use_run().throttled(ThrottledPane::Inspector)><Inspector/></Provider></div>
             <div class="pane pane-transport"><Transport/></div>
-            <div class="pane pane-diagram"><Provider value=use_session().throttled(ThrottledPane::Diagram)><History/></Provider></div>
+            <div class="pane pane-diagram"><Provider value=use_run().throttled(ThrottledPane::Diagram)><History/></Provider></div>
         })
     }
 }
@@ -117,26 +127,25 @@ pub fn Player(
     #[prop(default = None)]
     header: Option<Callback<RwSignal<Option<Sheet>>, View>>,
 ) -> impl IntoView {
-    let session = use_session();
-    session.pane.set(first);
-    let details = session.details;
-    let has_diagram = move || session.config.with(|config| config.show_diagram);
+    let (mode, setup, panes) = (use_view_mode(), use_stage_setup(), use_panes());
+    panes.visible.set(first);
+    let has_diagram = move || setup.config().show_diagram;
     let sheet = RwSignal::new(None::<Sheet>);
     let header = move || match header {
-        _ if session.presenting.get() => present::bar(Signal::derive(move || heading.get().title)),
+        _ if mode.is_presenting() => present::bar(Signal::derive(move || heading.get().title)),
         Some(header) => untrack(|| header.run(sheet)),
         None => untrack(|| view! { <LessonHeader heading sheet/> }),
     };
     view! {
-        <div class="app" class:plain=move || !details.get() class:presenting=session.presenting>
+        <div class="app" class:plain=move || !mode.shows_details() class:presenting=move || mode.is_presenting()>
             {header}
             {move || sheet.get().map(|current| {
                 let close = Callback::new(move |()| sheet.set(None));
                 lazy(tr!("The panel"), move || load_sheet(current, heading, close))
             })}
             {deferred(move || load_status(sheet))}
-            <main class="player" data-pane=move || session.pane.get().css_name() class:drawn=has_diagram>
-                <Show when=move || details.get()>
+            <main class="player" data-pane=move || panes.visible.get().css_name() class:drawn=has_diagram>
+                <Show when=move || mode.shows_details()>
                     {deferred(move || load_tabs(heading))}
                     // The visible heading is in the left pane, which may be hidden on small screens.
                     <h1 class="sr pane-heading">{move || heading.with(|heading| heading.title.clone())}</h1>
@@ -153,11 +162,11 @@ pub fn Player(
                     <StageOrHistory/>
                     {match below_stage {
                         Some(render) => render(),
-                        None => view! { <Show when=move || !details.get()><CompactTransport/></Show> },
+                        None => view! { <Show when=move || !mode.shows_details()><CompactTransport/></Show> },
                     }}
                 </div>
-                <Show when=move || details.get()>{lazy(tr!("The workbench"), load_workbench)}</Show>
-                <Show when=move || !details.get() && has_diagram()>
+                <Show when=move || mode.shows_details()>{lazy(tr!("The workbench"), load_workbench)}</Show>
+                <Show when=move || !mode.shows_details() && has_diagram()>
                     <div class="pane pane-diagram">{lazy(tr!("The diagram"), load_diagram)}</div>
                 </Show>
             </main>
@@ -188,7 +197,7 @@ fn keep_control_in_place(event: &web_sys::Event, selector: &str) {
 /// The tabs that select the visible pane on small screens.
 #[component]
 fn PaneTabs(heading: Signal<Heading>) -> impl IntoView {
-    let pane = use_session().pane;
+    let pane = use_panes().visible;
     // Switching panes may hide the focused element, so move focus to the new tab.
     effect(move |previous: Option<Pane>| {
         let current = pane.get();

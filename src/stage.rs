@@ -33,9 +33,11 @@ use self::particles::ParticleCanvas;
 use self::partition::PartitionTool;
 use self::picture::Picture;
 use self::view_tool::ViewTool;
-use crate::session::{Target, use_session};
+use crate::session::{
+    Target, use_controller, use_playback, use_run, use_stage_effects, use_stage_setup, use_view_mode,
+};
 use crate::stage::faults::{Menu, StageBar, Tool, tool_panel};
-use crate::ui::widgets::{LazyPane, Notices, deferred, lazy, when_fetched};
+use crate::ui::widgets::{LazyPane, deferred, lazy, when_fetched};
 use crate::ui::*;
 
 /// The longest time between the two taps of a double tap.
@@ -73,14 +75,14 @@ pub fn Stage(
     bar: bool,
 ) -> impl IntoView {
     let stage = StageContext::provide();
-    let session = stage.session;
+    let (mode, setup) = (use_view_mode(), use_stage_setup());
     view! {
-        <section class="stage" role="region" aria-label=tr!("Stage") data-chapter=move || session.chapter.get().to_string()>
-            <Show when=move || bar && !session.is_simplified()>{lazy(tr!("The fault bar"), load_bar)}</Show>
+        <section class="stage" role="region" aria-label=tr!("Stage") data-chapter=move || setup.config().chapter.to_string()>
+            <Show when=move || bar && mode.shows_details()>{lazy(tr!("The fault bar"), load_bar)}</Show>
             <Notices/>
             <Field stage/>
-            <Show when=move || !session.is_simplified()><EventSentence/></Show>
-            <div class="stage-chart" node_ref=session.chart></div>
+            <Show when=move || mode.shows_details()><EventSentence/></Show>
+            <div class="stage-chart" node_ref=setup.chart_slot()></div>
         </section>
     }
 }
@@ -88,7 +90,7 @@ pub fn Stage(
 /// The interactive area. It handles the events of all buttons in the picture.
 #[component]
 fn Field(stage: StageContext) -> impl IntoView {
-    let session = stage.session;
+    let (controller, effects) = (use_controller(), use_stage_effects());
     let last_catch = StoredValue::new(None);
     // A lesson's first step may ask for a tap, so only the menu waits for a chunk.
     let open_menu = move |target: Target| when_fetched(load_menu_opener, move |open| open(stage, target));
@@ -102,7 +104,7 @@ fn Field(stage: StageContext) -> impl IntoView {
                 _ => last_catch.set_value(is_catch.then_some((id, now_ms))),
             }
         }
-        if !ring::pick_up(stage, &target) && !session.tap(&target) {
+        if !ring::pick_up(stage, &target) && !target.on_stage().is_some_and(|it| controller.tap(it)) {
             open_menu(target);
         }
     };
@@ -118,13 +120,13 @@ fn Field(stage: StageContext) -> impl IntoView {
             handles::activate(stage, &handle);
         } else if event.target() == event.current_target() && !stage.scene.get_untracked().handles.is_empty()
         {
-            session.send(Input::Explain(None));
+            controller.send(Input::Explain(None));
         }
     };
     let on_keydown = move |event: KeyboardEvent| {
         // While a member of a ring is being moved, Enter drops it.
         let is_activation =
-            event.key() == "Enter" && !event.default_prevented() && session.drag.get_untracked().is_none();
+            event.key() == "Enter" && !event.default_prevented() && untrack(|| effects.drag()).is_none();
         if let Some(target) = event_target_of(&event).filter(|_| is_activation) {
             event.prevent_default();
             if event.shift_key() && stage.has_menus() { open_menu(target) } else { activate(target) }
@@ -141,21 +143,21 @@ fn Field(stage: StageContext) -> impl IntoView {
         {
             stage.viewport.update(|viewport| viewport.reveal(card.center()));
         }
-        stage.highlight(Some(target));
+        stage.selection.highlight(Some(target));
     };
     view! {
         <div
             class="stage-field"
             class:drawing=move || stage.can_draw()
             class:arranging=move || stage.can_arrange()
-            class:previewing=move || stage.session.drag.get().is_some()
+            class:previewing=move || stage.effects.drag().is_some()
             class:zoomed=move || stage.viewport.get().is_zoomed()
             node_ref=stage.field
             on:click=on_click
             on:keydown=on_keydown
             on:focusin=on_focus
-            on:focusout=move |_| stage.highlight(None)
-            on:pointerleave=move |_| stage.highlight(None)
+            on:focusout=move |_| stage.selection.highlight(None)
+            on:pointerleave=move |_| stage.selection.highlight(None)
         >
             <Picture stage/>
             <Show when=move || stage.has_had_particles.get()>
@@ -169,18 +171,18 @@ fn Field(stage: StageContext) -> impl IntoView {
 /// The description of the event at the cursor, and the idle time skipped after it.
 #[component]
 fn EventSentence() -> impl IntoView {
-    let session = use_session();
-    let narration = Memo::new(move |_| session.narration());
+    let (run, playback) = (use_run(), use_playback());
+    let narration = Memo::new(move |_| run.narration());
     view! {
         <p class="caption">
             {move || match narration.get() {
                 Some(Narration { text, source, .. }) => view! { <span>{text}</span>" "<cite>{source}</cite> },
-                None if !session.is_loaded() => view! { <span>{tr!("Loading…")}</span> },
+                None if !run.is_loaded() => view! { <span>{tr!("Loading…")}</span> },
                 None => view! {
                     <span>{tr!("Nothing has happened yet: press Play, or take one event forward.")}</span>
                 },
             }}
-            {move || session.time_skip_label.get().map(|text| view! { <span class="later">{text}</span> })}
+            {move || playback.time_skip_label().map(|text| view! { <span class="later">{text}</span> })}
         </p>
     }
 }

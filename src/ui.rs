@@ -7,6 +7,7 @@
 
 mod browser;
 mod control_flow;
+mod notices;
 pub mod plot;
 mod signal;
 mod tag;
@@ -22,6 +23,7 @@ pub use leptos::prelude::{
 
 pub use self::browser::*;
 pub use self::control_flow::*;
+pub use self::notices::*;
 pub use self::signal::*;
 pub use self::tag::*;
 pub use self::view::*;

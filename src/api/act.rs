@@ -7,8 +7,8 @@ use faultline_sim::{Action, Correction, Disk, ScriptError, VERBS, Workload};
 use serde::Serialize;
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::{ApiResult, get_property, to_js};
-use crate::session::{Session, SessionError};
+use super::{ApiResult, Page, get_property, to_js};
+use crate::session::SessionError;
 
 /// The event that an action produced.
 #[derive(Serialize)]
@@ -22,15 +22,15 @@ struct ActionResult {
 }
 
 /// Applies the intervention in `argument` and returns the resulting event.
-pub fn act(session: Session, argument: &JsValue) -> ApiResult {
+pub fn act(page: Page, argument: &JsValue) -> ApiResult {
     let to_message = |SessionError(message)| message;
     if let Some(line) = get_property(argument, "script").and_then(|line| line.as_string()) {
-        session.perform(&line).map_err(to_message)?;
+        page.editor.perform(&line).map_err(to_message)?;
     } else {
-        let action = parse_action(argument, &session.cast())?;
-        session.act(action).map_err(to_message)?;
+        let action = parse_action(argument, &page.run.cast())?;
+        page.editor.act(action).map_err(to_message)?;
     }
-    let view = session.full_view();
+    let view = page.view();
     let text = view.because.as_ref().map(|because| because.text.clone()).unwrap_or_default();
     to_js(&ActionResult { event: view.event, at: view.time.0, text })
 }

@@ -3,7 +3,7 @@
 use faultline_catalog as catalog;
 use faultline_model::{SortedMap, Time};
 use faultline_player::player::Input;
-use faultline_sim::{Run, Scenario, TreeJson};
+use faultline_sim::{Run, Scenario, Timeline, TreeJson};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
@@ -11,7 +11,7 @@ use super::{ApiResult, Page, act, as_u32, export, get_property, measure, search,
 use crate::lesson;
 use crate::platform::lab::{ask_for_consent, needs_consent};
 use crate::platform::page_url::Theme;
-use crate::session::{Session, SessionError};
+use crate::session::SessionError;
 use crate::ui::*;
 
 /// The limit for one `step` call, which blocks the page while it runs.
@@ -22,41 +22,42 @@ pub fn call_sync(page: Page, name: &str, argument: &JsValue) -> ApiResult {
     untrack(|| dispatch_sync(page, name, argument))
 }
 
-fn dispatch_sync(Page { session, theme_state, .. }: Page, name: &str, argument: &JsValue) -> ApiResult {
+fn dispatch_sync(page: Page, name: &str, argument: &JsValue) -> ApiResult {
     match name {
-        "view" => to_js(&*session.full_view()),
-        "detail" => detail(session, argument),
-        "step" => step(session, argument),
-        "seek" => seek(session, argument),
+        "view" => to_js(&*page.view()),
+        "detail" => detail(page, argument),
+        "step" => step(page, argument),
+        "seek" => seek(page, argument),
         "play" => {
-            session.press_play();
-            Ok(JsValue::from_bool(session.playing.get()))
+            page.controller.send(Input::Play);
+            page.playback.play();
+            Ok(JsValue::from_bool(page.playback.is_playing()))
         }
         "pause" => {
-            session.pause();
+            page.playback.pause();
             Ok(JsValue::UNDEFINED)
         }
         "fork" => {
-            session.fork();
-            to_js(&session.branches())
+            page.editor.fork();
+            to_js(&page.run.branches())
         }
-        "branches" => to_js(&session.branches()),
+        "branches" => to_js(&page.run.branches()),
         "switchTo" => {
-            let count = session.branches().len();
+            let count = page.run.branches().len();
             let branch = as_u32(argument).map(|branch| branch as usize).filter(|branch| *branch < count);
             let branch = branch
                 .ok_or_else(|| format!("switchTo expects a branch index from 0 to {}", count.max(1) - 1))?;
-            session.switch(branch);
-            to_js(&session.branches())
+            page.editor.switch(branch);
+            to_js(&page.run.branches())
         }
-        "digest" => Ok(session.digest().map(|digest| format!("{digest:016x}")).into()),
-        "history" => to_js(&session.history()),
-        "lesson" => to_js(&session.lesson.get()),
-        "events" => events(session, argument),
-        "run" => to_js(&session.run()),
+        "digest" => Ok(page.run.with_timeline(|it| format!("{:016x}", it.digest())).into()),
+        "history" => to_js(&page.run.with_timeline(|it| it.world().history()).unwrap_or_default()),
+        "lesson" => to_js(&page.lesson.status().as_deref()),
+        "events" => events(page, argument),
+        "run" => to_js(&page.run.with_timeline(Timeline::to_run)),
         "theme" => {
             let theme = argument.as_string().and_then(|name| Theme::from_name(&name));
-            theme_state.0.set(theme.ok_or("theme expects \"light\", \"dark\" or \"auto\"")?);
+            page.theme_state.0.set(theme.ok_or("theme expects \"light\", \"dark\" or \"auto\"")?);
             Ok(JsValue::UNDEFINED)
         }
         _ => Err(format!("unknown method `{name}`")),
@@ -64,52 +65,52 @@ fn dispatch_sync(Page { session, theme_state, .. }: Page, name: &str, argument: 
 }
 
 /// Handles an asynchronous call.
-pub async fn call_async(session: Session, name: &str, argument: JsValue) -> ApiResult {
+pub async fn call_async(page: Page, name: &str, argument: JsValue) -> ApiResult {
     match name {
-        "load" => load(session, &argument).await,
-        "act" => untrack(|| act::act(session, &argument)),
-        "export" => export::export(session, &argument).await,
+        "load" => load(page, &argument).await,
+        "act" => untrack(|| act::act(page, &argument)),
+        "export" => export::export(page, &argument).await,
         "measure" => measure::measure(&argument).await,
         "selfTest" => measure::self_test(&argument).await,
         "protocols" => protocols().await,
-        "search" => search::search(session, &argument).await,
+        "search" => search::search(page.run, &argument).await,
         _ => Err(format!("unknown method `{name}`")),
     }
 }
 
-fn detail(session: Session, argument: &JsValue) -> ApiResult {
+fn detail(page: Page, argument: &JsValue) -> ApiResult {
     let name = argument.as_string().ok_or("detail expects a node ID such as \"S2\"")?;
-    let cast = session.cast();
+    let cast = page.run.cast();
     let node = cast.find(&name).ok_or_else(|| act::unknown_node_error(&name, &cast))?;
-    match session.detail(node) {
+    match page.run.with_timeline(|timeline| timeline.world().node_state(node)).flatten() {
         Some(tree) => to_js(&TreeJson(&tree, &cast)),
         None => Ok(JsValue::NULL),
     }
 }
 
-fn step(session: Session, argument: &JsValue) -> ApiResult {
+fn step(page: Page, argument: &JsValue) -> ApiResult {
     let count = if argument.is_undefined() { Some(1) } else { as_u32(argument) };
     let count = count.filter(|count| *count <= MAX_STEPS);
     let count = count.ok_or_else(|| format!("step expects an event count of at most {MAX_STEPS}"))?;
-    session.pause();
-    session.step_by(count);
-    to_js(&*session.full_view())
+    page.playback.pause();
+    page.navigator.step_by(count);
+    to_js(&*page.view())
 }
 
-fn seek(session: Session, argument: &JsValue) -> ApiResult {
-    session.pause();
+fn seek(page: Page, argument: &JsValue) -> ApiResult {
+    page.playback.pause();
     let position =
         |name| get_property(argument, name).and_then(|value| value.as_f64()).filter(|value| *value >= 0.0);
     if let Some(event) = position("event") {
-        session.seek(event as u32);
+        page.navigator.seek(event as u32);
     } else if let Some(time) = position("time") {
-        session.seek_time(Time(time as u64));
+        page.navigator.seek_time(Time(time as u64));
     } else if get_property(argument, "end").is_some_and(|end| end.is_truthy()) {
-        session.seek_to_end();
+        page.navigator.seek_to_end();
     } else {
         return Err("seek expects {event: 128}, {time: 1871000} (microseconds) or {end: true}".to_owned());
     }
-    to_js(&*session.full_view())
+    to_js(&*page.view())
 }
 
 #[derive(Serialize)]
@@ -123,15 +124,15 @@ struct NarratedEvent {
 
 /// Returns the narration of the events in `{from, to}`, which defaults to all events up to the cursor.
 /// Forgotten events are left out.
-fn events(session: Session, argument: &JsValue) -> ApiResult {
+fn events(page: Page, argument: &JsValue) -> ApiResult {
     let bound = |name| get_property(argument, name).as_ref().and_then(as_u32);
-    let (from, to) = (bound("from").unwrap_or(1).max(1), bound("to").unwrap_or_else(|| session.cursor()));
-    let narrated: Vec<NarratedEvent> = (from.max(session.start() + 1)..=to.min(session.len()))
+    let (from, to) = (bound("from").unwrap_or(1).max(1), bound("to").unwrap_or_else(|| page.run.cursor()));
+    let narrated: Vec<NarratedEvent> = (from.max(page.run.start() + 1)..=to.min(page.run.len()))
         .filter_map(|event| {
-            let narration = session.narrate(event)?;
+            let narration = page.run.narrate(event)?;
             Some(NarratedEvent {
                 event,
-                at: session.event(event)?.at,
+                at: page.run.event(event)?.at,
                 text: narration.text,
                 source: narration.source,
                 rule: narration.rule,
@@ -154,16 +155,16 @@ struct ScenarioObject {
     seed: u64,
 }
 
-async fn load(session: Session, argument: &JsValue) -> ApiResult {
+async fn load(page: Page, argument: &JsValue) -> ApiResult {
     let to_message = |SessionError(message)| message;
     if let Some(slug) = get_property(argument, "lesson").and_then(|slug| slug.as_string()) {
         let lesson = lesson::fetch(&slug).await?;
-        session.load(lesson.scenario(&lesson.settings_at(0))).map_err(to_message)?;
+        page.editor.load(lesson.scenario(&lesson.settings_at(0))).map_err(to_message)?;
     } else if let Some(run) = get_property(argument, "run") {
         let run = parse_run(&run)?;
         divert_code(&run)?;
         fetch_protocol(&run.scenario.protocol).await?;
-        session.restore(&run).map_err(to_message)?;
+        page.editor.restore(&run).map_err(to_message)?;
     } else {
         let options: ScenarioObject = serde_wasm_bindgen::from_value(argument.clone()).map_err(|error| {
             format!("load expects {{lesson}}, {{run}} or {{protocol, nodes, params, seed}}: {error}")
@@ -173,11 +174,11 @@ async fn load(session: Session, argument: &JsValue) -> ApiResult {
             Scenario { protocol, lesson: None, nodes, seed, overrides: params.into_iter().collect() };
         divert_code(&crate::platform::worker::empty_run(scenario.clone()))?;
         fetch_protocol(&scenario.protocol).await?;
-        session.load(scenario).map_err(to_message)?;
+        page.editor.load(scenario).map_err(to_message)?;
     }
     // The run is no longer the one that a lesson's question is about.
-    session.send(Input::Adopt(untrack(|| session.lesson_screen())));
-    untrack(|| to_js(&*session.full_view()))
+    page.controller.send(Input::Adopt(untrack(|| page.lesson.screen())));
+    untrack(|| to_js(&*page.view()))
 }
 
 /// Fails for a code lab run, after passing it to the lab. A script can't consent on the user's behalf.

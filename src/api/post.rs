@@ -39,7 +39,7 @@ pub fn listen(page: Page, backlog: Vec<web_sys::MessageEvent>) {
             let kind = CALLS.iter().find(|(candidate, _)| *candidate == name).map(|(_, kind)| *kind);
             let outcome = match kind {
                 Some(CallKind::Sync) => calls::call_sync(page, &name, &argument),
-                Some(CallKind::Async) => calls::call_async(page.session, &name, argument).await,
+                Some(CallKind::Async) => calls::call_async(page, &name, argument).await,
                 None => Err(format!("unknown method `{name}`")),
             };
             let (key, value) = match outcome {

@@ -10,7 +10,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::{ApiResult, as_u32, get_property, invoke_callback, js_error, to_js};
 use crate::platform::worker::{self, SearchEnd, SearchProgress};
-use crate::session::Session;
+use crate::session::CurrentRun;
 use crate::ui::*;
 use crate::workbench::checks::{BUDGETS, Budgets};
 
@@ -38,7 +38,7 @@ struct SearchResult<'a> {
 /// `faults` is either a total for all kinds of fault or an object of budgets such as
 /// `{restarts: 1, timeouts: 2}`. `from: "here"` starts at the cursor instead of the initial state.
 /// `clocks: true` fires timers in the order of the nodes' clocks instead of in any order.
-pub async fn search(session: Session, argument: &JsValue) -> ApiResult {
+pub async fn search(run: CurrentRun, argument: &JsValue) -> ApiResult {
     let property = get_property(argument, "property").and_then(|property| property.as_string());
     let from = get_property(argument, "from").and_then(|from| from.as_string());
     let from_here = match from.as_deref() {
@@ -47,7 +47,7 @@ pub async fn search(session: Session, argument: &JsValue) -> ApiResult {
         Some(_) => return Err("`from` must be \"start\" or \"here\"".to_owned()),
     };
     let budgets = parse_budgets(argument)?;
-    let request = untrack(|| budgets.to_request(session, property, from_here));
+    let request = untrack(|| budgets.to_request(run, property, from_here));
     let request = request.ok_or("no run is loaded yet")?;
     // Keep the task alive until it reports a result.
     let task_slot = Rc::new(RefCell::new(None));

@@ -11,7 +11,7 @@ use wasm_bindgen::closure::Closure;
 
 use super::records::RecordStore;
 use super::{Page, as_function, get_property, invoke_callback, js_error, post, set_property, to_js};
-use crate::session::{AnswerStatus, LessonStatus, Session};
+use crate::session::{AnswerStatus, LessonStatus};
 use crate::ui::*;
 
 const EVENT_NAMES: [&str; 6] = ["ready", "event", "answer", "goal", "complete", "resize"];
@@ -58,7 +58,7 @@ pub fn install(page: Page, api: &Object, initial: Option<LessonStatus>) {
         }
         post::emit(name, value);
     };
-    watch(page.session, initial, emit.clone());
+    watch(page, initial, emit.clone());
     let Some(height) = page.height else { return watch_height(emit) };
     effect(move |_| {
         let height = height.get();
@@ -106,16 +106,16 @@ struct ReportedProgress {
 }
 
 /// Emits events as the session changes.
-fn watch(session: Session, initial: Option<LessonStatus>, emit: impl Fn(&str, &JsValue) + Clone + 'static) {
+fn watch(page: Page, initial: Option<LessonStatus>, emit: impl Fn(&str, &JsValue) + Clone + 'static) {
     let emit_run_event = emit.clone();
     effect(move |previous: Option<(bool, u64)>| {
-        let (loaded, revision) = session.snapshot().with(|snapshot| (snapshot.loaded, snapshot.revision));
+        let (loaded, revision) = (page.run.is_loaded(), page.run.revision());
         let (was_loaded, previous_revision) = previous.unwrap_or_default();
         if loaded && !was_loaded {
-            emit_run_event("ready", &untrack(|| to_js(&*session.full_view())).unwrap_or_default());
+            emit_run_event("ready", &untrack(|| to_js(&*page.view())).unwrap_or_default());
         }
         if loaded && revision != previous_revision {
-            let view = untrack(|| session.full_view());
+            let view = untrack(|| page.view());
             let because = view.because.clone().unwrap_or_default();
             let message = EventMessage {
                 event: view.event,
@@ -162,7 +162,7 @@ fn watch(session: Session, initial: Option<LessonStatus>, emit: impl Fn(&str, &J
         current
     };
     effect(move |previous: Option<Option<ReportedProgress>>| {
-        let status = session.lesson.get()?;
+        let status = page.lesson.status()?;
         let previous =
             previous.flatten().or_else(|| initial.as_ref().map(|status| report_changes(None, status)));
         Some(report_changes(previous, &status))

@@ -10,7 +10,6 @@ use super::player::LessonPlayer;
 use super::prose::{blocks, line};
 use super::puzzle::puzzle_task;
 use crate::platform::progress::ProgressStore;
-use crate::session::use_session;
 use crate::ui::*;
 
 /// Plays the only step of `lesson`, whose code must have been fetched.
@@ -24,9 +23,8 @@ pub fn AssignedPane(
     /// Content to show above the title.
     notice: View,
 ) -> impl IntoView {
-    let session = use_session();
     // Having solved the puzzle in the campaign doesn't count here, nor the other way around.
-    let player = LessonPlayer::resume(session, ProgressStore::provide_separate(None), lesson, None);
+    let player = LessonPlayer::resume(ProgressStore::provide_separate(None), lesson, None);
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
     let winning_length = Memo::new(move |_| player.read(Player::winning_length));
     effect(move |_| {
@@ -68,6 +66,6 @@ pub fn ReviewPane(
         <p class="question" lang=language>{line(&step.goals[0].text)}</p>
     };
     let store = ProgressStore::provide_separate(None);
-    LessonPlayer::begin(use_session(), store, lesson, Some(Screen::Step(0))).send(Input::Replay(moves));
+    LessonPlayer::begin(store, lesson, Some(Screen::Step(0))).send(Input::Replay(moves));
     view! { <section class="lesson" aria-label=tr!("Lesson")><div class="lesson-page">{task}{result}</div></section> }
 }

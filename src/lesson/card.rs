@@ -7,6 +7,7 @@ use leptos::ev::MouseEvent;
 
 use super::player::{LessonPlayer, StagedRun};
 use super::prose::{correction, line};
+use crate::session::use_view_mode;
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
@@ -85,6 +86,7 @@ pub fn TrialButton(
     #[prop(optional)]
     name: Option<String>,
 ) -> impl IntoView {
+    let mode = use_view_mode();
     let result = Memo::new(move |_| match player.on_stage() {
         StagedRun::Tried(current, failure) if current == trial => Some(failure),
         _ => None,
@@ -111,7 +113,7 @@ pub fn TrialButton(
             (None, _) => ("held", "✓ "),
         };
         // The failed assertion contains raw program values, which only the workbench shows.
-        let assertion = failure.clone().filter(|_| player.session().details.get());
+        let assertion = failure.clone().filter(|_| mode.shows_details());
         view! {
             <div class="tried">
                 <p><span class=class>{mark}</span>{describe_trial(trial, failure.is_some())}</p>

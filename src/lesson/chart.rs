@@ -8,6 +8,7 @@ use faultline_player::player::Player;
 use faultline_sim::Timeline;
 
 use super::player::LessonPlayer;
+use crate::session::{use_playback, use_run};
 use crate::ui::plot::Scale;
 use crate::ui::*;
 
@@ -138,7 +139,7 @@ fn format_value(chart: &Chart, value: f64) -> String {
 /// The chart of the current step, with its title and legend.
 #[component]
 pub fn LiveChart(player: LessonPlayer, chart: Chart) -> impl IntoView {
-    let session = player.session();
+    let (run, playback) = (use_run(), use_playback());
     // The result for each dial value that the learner has tried.
     let dial_results = StoredValue::new(Vec::<(usize, f64)>::new());
     let (lesson, step) = player.place();
@@ -150,13 +151,13 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart) -> impl IntoView {
         _ => vec![],
     };
     let redraw = Memo::new(move |_| {
-        let tick = (session.display_time.get() / us_per_screen_second / REDRAW_INTERVAL_S) as u64;
-        (tick, player.run_index(), player.read(Player::dial_value), session.playing.get())
+        let tick = (playback.time_us() / us_per_screen_second / REDRAW_INTERVAL_S) as u64;
+        (tick, player.run_index(), player.read(Player::dial_value), playback.is_playing())
     });
     let (spec, dial_len) = (chart.clone(), labels.len());
     let series_by_run = StoredValue::new(Vec::<Series>::new());
     let staged_samples =
-        move |metric: &str| untrack(|| session.with_timeline(|run| samples(metric, run))).unwrap_or_default();
+        move |metric: &str| untrack(|| run.with_timeline(|run| samples(metric, run))).unwrap_or_default();
     let series = Memo::new(move |_| {
         // A memo subscribes to its sources only once it has been read.
         redraw.get();
@@ -175,9 +176,9 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart) -> impl IntoView {
             let summary = result.map(|(_, value)| value);
             return vec![Series { name: String::new(), points: points.unwrap_or_default(), summary }];
         }
-        let remembered = untrack(|| session.with_timeline(Timeline::start_time)).unwrap_or_default();
-        let from = session.start_time.get_untracked().max(remembered.0 as f64);
-        let now = session.display_time.get_untracked();
+        let remembered = untrack(|| run.with_timeline(Timeline::start_time)).unwrap_or_default();
+        let from = player.start_time.get_value().max(remembered).0 as f64;
+        let now = untrack(|| playback.time_us());
         let times = [remembered.0 as f64, from, now];
         let axis = time_axis(spec.statistic, times, scrolling_s, us_per_screen_second);
         // The step's earlier runs keep their final series.

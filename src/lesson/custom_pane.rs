@@ -7,7 +7,7 @@ use faultline_player::runner::Screen;
 use super::player::LessonPlayer;
 use super::{Pane, fetch_code, waiting, worksheet};
 use crate::platform::progress::ProgressStore;
-use crate::session::{Session, SessionError, Severity, use_session};
+use crate::session::{Startup, use_startup};
 use crate::ui::*;
 
 /// The lesson to play, once it has been compiled.
@@ -22,7 +22,7 @@ pub fn CustomLessonPane(
     source: LessonSource,
     #[prop(optional_no_strip)] step: Option<Screen>,
 ) -> impl IntoView {
-    let (store, session) = (ProgressStore::provide(), use_session());
+    let (startup, store) = (use_startup(), ProgressStore::provide());
     let page = Owner::current().unwrap_or_default();
     let current = CurrentPlayer::new(None);
     // The reactive owner of the current version of the lesson.
@@ -31,18 +31,18 @@ pub fn CustomLessonPane(
         let Some(lesson) = source.get() else { return };
         // The notices were about the previous version.
         if current.with_untracked(Option::is_some) {
-            session.notices.set(vec![]);
+            clear_notices();
         }
         let page = page.clone();
         leptos::task::spawn_local(async move {
-            if let Err(error) = fetch(session, &lesson).await {
-                return session.notify(
+            if let Err(error) = fetch(startup, &lesson).await {
+                return notify(
                     Severity::Warning,
                     tr!("The lesson cannot be played: {reason}.", reason = error),
                 );
             }
             let owner = page.child();
-            let started = owner.with(|| start(session, store, current, lesson, step));
+            let started = owner.with(|| start(store, current, lesson, step));
             let Some(player) = started else { return };
             current.set(Some(player));
             let previous = lesson_owner.try_update_value(|slot| slot.replace(owner)).flatten();
@@ -56,23 +56,22 @@ pub fn CustomLessonPane(
     }
 }
 
-async fn fetch(session: Session, lesson: &Lesson) -> Result<(), String> {
+async fn fetch(startup: Startup, lesson: &Lesson) -> Result<(), String> {
     fetch_code(lesson, LessonPart::All).await?;
     // Custom lessons have no prerendered worksheet, so they must be printable as soon as they appear.
     worksheet::load(lesson).await;
-    session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(error)| error)
+    startup.fetch_protocols(&lesson.protocol).await
 }
 
 /// Starts a lesson at the position of its previous version. Returns `None` if nothing has changed.
 fn start(
-    session: Session,
     store: ProgressStore,
     current: CurrentPlayer,
     lesson: Lesson,
     step: Option<Screen>,
 ) -> Option<LessonPlayer> {
     let Some(previous) = current.get_untracked() else {
-        return Some(LessonPlayer::resume(session, store, lesson, step));
+        return Some(LessonPlayer::resume(store, lesson, step));
     };
     let old = previous.lesson();
     if *old == lesson {
@@ -84,7 +83,7 @@ fn start(
         (screen, progress.step) = (Screen::Step(step), step as u32);
     }
     store.save_lesson(&lesson.slug, &carry_over(&old, &lesson, progress));
-    Some(LessonPlayer::begin(session, store, lesson, (screen == Screen::End).then_some(screen)))
+    Some(LessonPlayer::begin(store, lesson, (screen == Screen::End).then_some(screen)))
 }
 
 /// Returns the step to show after an edit: the first main step that changed, or the start of another lesson.

@@ -17,7 +17,7 @@ use super::player::LessonPlayer;
 use super::prose::line;
 use super::review_card::ReviewCard;
 use crate::platform::progress::ProgressStore;
-use crate::session::{Feature, Session};
+use crate::session::{Feature, use_restrictions, use_run};
 use crate::ui::widgets::{LazyPane, PaneFuture};
 use crate::ui::*;
 
@@ -48,7 +48,7 @@ fn EndScreen(player: LessonPlayer) -> impl IntoView {
     crate::platform::visit::keep("quiz", quiz_open);
     let lesson = player.lesson();
     let takeaway = if lesson.takeaway.is_empty() { &lesson.summary } else { &lesson.takeaway };
-    let (drawing, takeaway) = (main_drawing(&lesson, player.session()), takeaway.clone());
+    let (drawing, takeaway) = (main_drawing(&lesson), takeaway.clone());
     let header = move || {
         view! {
             <div class="summary-head">
@@ -73,16 +73,17 @@ fn EndScreen(player: LessonPlayer) -> impl IntoView {
 }
 
 /// Returns the SVG of the first drawing in the lesson's cast, or else of the first node on the stage.
-fn main_drawing(lesson: &Lesson, session: Session) -> String {
+fn main_drawing(lesson: &Lesson) -> String {
+    let run = use_run();
     let cast = lesson.casting.parts.iter().find_map(|(_, part)| Some((part.drawing?, part.color)));
-    let on_stage = || untrack(|| session.view().nodes.first().map(|node| (node.body, Some(node.hue))));
+    let on_stage = || untrack(|| run.view().nodes.first().map(|node| (node.body, Some(node.hue))));
     let (body, hue) = cast.or_else(on_stage).unwrap_or_default();
     art::svg(body, Face::Fine, hue.unwrap_or(Hue::Blue), DRAWING_SIZE)
 }
 
 /// Renders the main button, unless the page may not link elsewhere.
 fn next_link(player: LessonPlayer) -> View {
-    if player.session().restrictions.with_value(|restrictions| restrictions.disables(Feature::Share)) {
+    if use_restrictions().disables(Feature::Share) {
         return ().into_view();
     }
     let (progress, lesson) = (ProgressStore::provide().latest(), player.lesson());

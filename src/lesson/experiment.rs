@@ -15,7 +15,7 @@ use faultline_player::runner::{LessonRunner, Phase, Screen};
 use self::figure::{Figure, Measurements};
 use super::player::LessonPlayer;
 use crate::platform::worker::{self, ExperimentProgress, ExperimentRequest, WorkerTask};
-use crate::session::Session;
+use crate::session::use_view_mode;
 use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
 
@@ -28,12 +28,13 @@ chunk! {
 /// Renders the lesson's experiments. They appear on the end screen, and in the workbench once they can't give
 /// away a step's answer. Their code is loaded when they first appear.
 pub fn view(player: LessonPlayer) -> View {
+    let mode = use_view_mode();
     if player.lesson().experiments.is_empty() {
         return ().into_view();
     }
     let open = Memo::new(move |_| {
         player.with(|runner| match runner.screen() {
-            Screen::Step(_) => player.session().details.get() && LessonRunner::phase(runner) > Phase::Watch,
+            Screen::Step(_) => mode.shows_details() && LessonRunner::phase(runner) > Phase::Watch,
             Screen::End => true,
         })
     });
@@ -43,13 +44,13 @@ pub fn view(player: LessonPlayer) -> View {
 }
 
 /// Renders an experiment for presentation mode. It runs while `is_started` is set.
-pub fn slide(player: LessonPlayer, info: &ExperimentSummary, is_started: Memo<bool>) -> View {
+pub fn slide(info: &ExperimentSummary, is_started: Memo<bool>) -> View {
     let (info, about) = (StoredValue::new(info.clone()), translate(&info.about).to_owned());
     let body = move || {
         if !is_started.get() {
             return view! { <p class="lesson-prose">{about.clone()}</p> };
         }
-        let experiment = Experiment::new(player, &info.read_value());
+        let experiment = Experiment::new(&info.read_value());
         untrack(|| experiment.toggle());
         view! { <div class="measured">{experiment.progress_bar()}{experiment.results()}</div> }
     };
@@ -59,8 +60,7 @@ pub fn slide(player: LessonPlayer, info: &ExperimentSummary, is_started: Memo<bo
 #[component]
 fn Experiments(player: LessonPlayer, open: Memo<bool>) -> impl IntoView {
     let lesson = player.lesson();
-    let experiments: Vec<Experiment> =
-        lesson.experiments.iter().map(|info| Experiment::new(player, info)).collect();
+    let experiments: Vec<Experiment> = lesson.experiments.iter().map(Experiment::new).collect();
     let experiments = StoredValue::new(experiments);
     view! {
         <Show when=move || open.get()>
@@ -72,7 +72,6 @@ fn Experiments(player: LessonPlayer, open: Memo<bool>) -> impl IntoView {
 /// The state of one experiment. It lives as long as the lesson, so moving to another step doesn't cancel it.
 #[derive(Clone, Copy)]
 struct Experiment {
-    session: Session,
     info: StoredValue<ExperimentSummary>,
     task: StoredValue<Option<WorkerTask>>,
     /// The latest results, or `None` if no trial has finished.
@@ -83,9 +82,8 @@ struct Experiment {
 }
 
 impl Experiment {
-    fn new(player: LessonPlayer, info: &ExperimentSummary) -> Experiment {
+    fn new(info: &ExperimentSummary) -> Experiment {
         Experiment {
-            session: player.session(),
             info: StoredValue::new(info.clone()),
             task: StoredValue::new(None),
             progress: RwSignal::new(None),
@@ -100,7 +98,7 @@ impl Experiment {
         if self.running.get_untracked() {
             self.task.set_value(None);
             self.running.set(false);
-            return self.session.announce(tr!("The experiment was canceled."));
+            return announce(tr!("The experiment was canceled."));
         }
         let info = self.info.get_value();
         self.running.set(true);
@@ -115,13 +113,13 @@ impl Experiment {
             Ok(progress) => {
                 if progress.done == progress.count {
                     self.running.set(false);
-                    self.session.announce(summary(&progress));
+                    announce(summary(&progress));
                 }
                 self.progress.set(Some(Arc::new(progress)));
             }
             Err(error) => {
                 self.running.set(false);
-                self.session.announce(tr!("The experiment failed: {reason}.", reason = error));
+                announce(tr!("The experiment failed: {reason}.", reason = error));
                 self.error.set(Some(error));
             }
         }
@@ -179,7 +177,7 @@ impl Experiment {
         };
         view! {
             {move || self.error.get().map(|error| view! { <p class="error" role="alert">{tr!("The experiment failed: {reason}.", reason = error)}</p> })}
-            <Figure session=self.session results/>
+            <Figure results/>
             <p class="lesson-quiet">{outcome}</p>
             {move || results.get().map(|results| view! { <cite class="experiment-source">{translate(&results.report.source).to_owned()}</cite> })}
         }

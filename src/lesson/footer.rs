@@ -4,7 +4,7 @@ use faultline_player::player::{Input, Player, PrimaryAction};
 use faultline_player::runner::{LessonRunner, Phase};
 
 use super::player::LessonPlayer;
-use crate::session::Feature;
+use crate::session::{Feature, use_restrictions};
 use crate::ui::widgets::{Icon, hand_off_focus};
 use crate::ui::*;
 
@@ -23,7 +23,7 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
             Some(PrimaryAction::SkipAhead | PrimaryAction::Reset | PrimaryAction::TryAnother)
         )
     };
-    let limits = player.session().restrictions.get_value();
+    let limits = use_restrictions();
     let (hides_hints, locks_hints) =
         (limits.hidden.contains(&Feature::Hints), limits.disables(Feature::Hints));
     let aid = move |icon: Icon, label: &'static str, input: Input, disabled: bool| {

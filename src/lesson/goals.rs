@@ -7,7 +7,7 @@ use faultline_player::runner::Phase;
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::scroll::show_feedback;
-use crate::session::Feature;
+use crate::session::{Feature, use_restrictions};
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
@@ -61,7 +61,7 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
         })
     });
     // Being told about a dead end is a hint too.
-    let has_hints = player.session().restrictions.with_value(|limits| !limits.disables(Feature::Hints));
+    let has_hints = !use_restrictions().disables(Feature::Hints);
     let is_dead_end =
         Memo::new(move |_| player.read(|it| has_hints && it.is_dead_end() && it.feedback().is_none()));
     let remark = Memo::new(move |_| {

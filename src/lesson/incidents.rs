@@ -13,7 +13,7 @@ use super::prose::blocks;
 use super::{Pane, language_notice, load, render_pane};
 use crate::platform::exchange::use_exchange;
 use crate::platform::progress::ProgressStore;
-use crate::session::Session;
+use crate::session::use_startup;
 use crate::ui::*;
 
 /// The pane for an incident's page.
@@ -38,12 +38,13 @@ pub fn IncidentPane(
 }
 
 /// Starts an outage where the learner left off, and a replay with the linked run or else the original failure.
-fn start(session: Session, store: ProgressStore, incident: Lesson, step: Option<Screen>) -> LessonPlayer {
+fn start(store: ProgressStore, incident: Lesson, step: Option<Screen>) -> LessonPlayer {
+    let startup = use_startup();
     if incident.is_outage() {
-        return LessonPlayer::resume(session, store, incident, step);
+        return LessonPlayer::resume(store, incident, step);
     }
-    let is_linked = session.load_initial(incident.scenario(&incident.settings_at(0))) == Ok(true);
-    let player = LessonPlayer::for_replay(session, Arc::new(incident));
+    let is_linked = startup.load(incident.scenario(&incident.settings_at(0))) == Ok(true);
+    let player = LessonPlayer::for_replay(Arc::new(incident));
     use_exchange().ready(move || player.send(Input::Adopt(None)));
     player.send(if is_linked { Input::Adopt(None) } else { Input::Choose(0) });
     player

@@ -7,6 +7,7 @@ use faultline_player::player::Input;
 use faultline_player::runner::{LessonRunner, Phase, prepare_setup};
 
 use super::player::LessonPlayer;
+use crate::session::use_run;
 use crate::ui::*;
 
 /// The lesson's knobs, in a collapsed section.
@@ -52,19 +53,19 @@ fn set_knob(player: LessonPlayer, knob: &str, value: &str) -> Result<(), String>
     overrides.set.push(Setting { knob: knob.to_owned(), value: value.to_owned() });
     prepare_setup(&lesson, step, &overrides).map_err(|error| error.to_string())?;
     player.send(Input::SetKnobs(overrides.set));
-    player.session().announce(tr!("{knob} is {value}: the run starts again."));
+    announce(tr!("{knob} is {value}: the run starts again."));
     Ok(())
 }
 
 /// The form control for one knob.
 #[component]
 fn Field(player: LessonPlayer, knob: KnobInfo) -> impl IntoView {
-    let session = player.session();
+    let run = use_run();
     let KnobInfo { knob, default, .. } = knob;
     let name = knob.name;
     let current = Memo::new(move |_| {
-        session.events_revision();
-        let overrides = session.scenario().map(|scenario| scenario.overrides).unwrap_or_default();
+        run.events_revision();
+        let overrides = run.scenario().map(|scenario| scenario.overrides).unwrap_or_default();
         let found = overrides.into_iter().rev().find(|(key, _)| key == name);
         found.map_or_else(|| default.clone(), |(_, value)| value)
     });

@@ -145,7 +145,7 @@ impl PairBoard {
         let undo = move |_| {
             self.held.set(None);
             if self.player.pairing.try_update(Pairing::undo) == Some(true) {
-                self.player.session().announce(tr!("Taken back."));
+                announce(tr!("Taken back."));
             }
         };
         let cannot_undo = move || !self.player.pairing.with(Pairing::can_undo);
@@ -243,7 +243,7 @@ impl PairBoard {
             pairing.cause_of(effect).or_else(|| (0..count).find(|cause| pairing.effect_of(*cause).is_none()))
         });
         self.focus_slot(slot.unwrap_or(0));
-        self.player.session().announce(tr!(
+        announce(tr!(
             "Picked up: {effect}. Use the arrow keys to choose a slot, Enter to drop, or Escape to cancel.",
             effect = self.effect_text(effect)
         ));
@@ -253,7 +253,7 @@ impl PairBoard {
         if let Some(effect) = self.held.get_untracked() {
             self.held.set(None);
             focus_on(&format!("[data-effect='{effect}']"));
-            self.player.session().announce(tr!("Put back."));
+            announce(tr!("Put back."));
         }
     }
 
@@ -274,7 +274,7 @@ impl PairBoard {
             paired = paired_count,
             total = count
         );
-        self.player.session().announce(message);
+        announce(message);
     }
 
     fn on_slot_click(self, cause: usize, event: &MouseEvent) {
@@ -294,7 +294,7 @@ impl PairBoard {
                 });
             }
             (None, Some(own)) => self.pick_up(own),
-            (None, None) => self.player.session().announce(tr!("Pick up an effect first.")),
+            (None, None) => announce(tr!("Pick up an effect first.")),
         }
     }
 

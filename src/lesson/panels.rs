@@ -5,6 +5,7 @@ use faultline_model::{NodeId, format};
 use faultline_sim::{NodeView, OutlineRow, Status};
 
 use super::player::LessonPlayer;
+use crate::session::{use_playback, use_run};
 use crate::ui::*;
 
 /// The number of recent events in the event log.
@@ -15,24 +16,24 @@ const MAX_LISTED_EVENTS: u32 = 7;
 pub fn Panels(player: LessonPlayer) -> impl IntoView {
     let lesson = player.lesson();
     let panel = |panel: &Panel| match panel {
-        Panel::Knows(node) => view! { <NodeState player node=node.clone()/> },
-        Panel::Happened => view! { <EventLog player/> },
-        Panel::Clocks => view! { <Clocks player/> },
-        Panel::Reach => view! { <Reachability player/> },
-        Panel::Code(lines) => view! { <Code player lines=lines.clone()/> },
+        Panel::Knows(node) => view! { <NodeState node=node.clone()/> },
+        Panel::Happened => view! { <EventLog/> },
+        Panel::Clocks => view! { <Clocks/> },
+        Panel::Reach => view! { <Reachability/> },
+        Panel::Code(lines) => view! { <Code lines=lines.clone()/> },
     };
     lesson.panels.iter().map(panel).collect_view()
 }
 
 /// One node's local state.
 #[component]
-fn NodeState(player: LessonPlayer, node: String) -> impl IntoView {
-    let session = player.session();
+fn NodeState(node: String) -> impl IntoView {
+    let run = use_run();
     let name = node.clone();
     let rows = move || {
-        let view = session.view();
+        let view = run.view();
         let id = view.nodes.iter().find(|view| view.id == name).map(|view| view.node);
-        let rows = id.map(|id: NodeId| session.outline(id, &[])).unwrap_or_default();
+        let rows = id.map(|id: NodeId| run.outline(id, &[])).unwrap_or_default();
         rows.into_iter()
             .map(|OutlineRow { row, depth, .. }| {
                 let runs = row.runs.into_iter().map(|run| {
@@ -44,7 +45,7 @@ fn NodeState(player: LessonPlayer, node: String) -> impl IntoView {
     };
     view! {
         <div class="panel">
-            <h3>{move || tr!("What {node} knows", node = session.name(&node))}</h3>
+            <h3>{move || tr!("What {node} knows", node = run.name(&node))}</h3>
             <dl>{rows}</dl>
         </div>
     }
@@ -52,19 +53,19 @@ fn NodeState(player: LessonPlayer, node: String) -> impl IntoView {
 
 /// The latest events, as an omniscient observer sees them.
 #[component]
-fn EventLog(player: LessonPlayer) -> impl IntoView {
-    let session = player.session();
+fn EventLog() -> impl IntoView {
+    let run = use_run();
     let lines = move || {
-        let cursor = session.cursor();
+        let cursor = run.cursor();
         let first = cursor.saturating_sub(MAX_LISTED_EVENTS) + 1;
         let line = |event: u32| {
-            let sentence = session.narrate(event)?;
+            let sentence = run.narrate(event)?;
             Some(view! { <li class:last=event == cursor>{sentence.text}</li> })
         };
         (first..=cursor).filter_map(line).collect_view()
     };
     let empty_note =
-        move || (session.cursor() == 0).then(|| view! { <p class="lesson-quiet">{tr!("Nothing yet.")}</p> });
+        move || (run.cursor() == 0).then(|| view! { <p class="lesson-quiet">{tr!("Nothing yet.")}</p> });
     view! {
         <div class="panel">
             <h3>{tr!("What really happened")}</h3>
@@ -76,10 +77,10 @@ fn EventLog(player: LessonPlayer) -> impl IntoView {
 
 /// A matrix of which servers can reach each other, and which suspect each other of having failed.
 #[component]
-fn Reachability(player: LessonPlayer) -> impl IntoView {
-    let session = player.session();
+fn Reachability() -> impl IntoView {
+    let run = use_run();
     let rows = move || {
-        let view = session.view();
+        let view = run.view();
         let servers: Vec<NodeView> = view.nodes.iter().filter(|node| !node.is_client).cloned().collect();
         let cell = |from: &NodeView, to: &NodeView| {
             let link = view.links.iter().find(|link| link.from.node == from.node && link.to.node == to.node);
@@ -91,10 +92,10 @@ fn Reachability(player: LessonPlayer) -> impl IntoView {
         };
         let row = |from: &NodeView| {
             let cells = servers.iter().map(|to| cell(from, to)).collect_view();
-            view! { <tr><th scope="row">{session.name(&from.id)}</th>{cells}</tr> }
+            view! { <tr><th scope="row">{run.name(&from.id)}</th>{cells}</tr> }
         };
         let headers =
-            servers.iter().map(|to| view! { <th scope="col">{session.name(&to.id)}</th> }).collect_view();
+            servers.iter().map(|to| view! { <th scope="col">{run.name(&to.id)}</th> }).collect_view();
         let rows = servers.iter().map(row).collect_view();
         view! { <thead><tr><th scope="col">{tr!("from \\ to")}</th>{headers}</tr></thead><tbody>{rows}</tbody> }
     };
@@ -122,9 +123,9 @@ fn link_status(cut: Option<bool>, from: &NodeView, to: &NodeView) -> (&'static s
 
 /// A code listing that highlights the lines behind the latest event.
 #[component]
-fn Code(player: LessonPlayer, lines: Vec<CodeLine>) -> impl IntoView {
-    let session = player.session();
-    let rule = Memo::new(move |_| session.narrate(session.cursor()).map(|sentence| sentence.rule));
+fn Code(lines: Vec<CodeLine>) -> impl IntoView {
+    let run = use_run();
+    let rule = Memo::new(move |_| run.narrate(run.cursor()).map(|sentence| sentence.rule));
     let line = |CodeLine { text, rules }| {
         let highlighted = move || rule.with(|now| now.as_ref().is_some_and(|now| rules.contains(now)));
         view! { <li><code class:chg=highlighted>{text}</code></li> }
@@ -139,18 +140,18 @@ fn Code(player: LessonPlayer, lines: Vec<CodeLine>) -> impl IntoView {
 
 /// True time, and every server's own clock below it.
 #[component]
-fn Clocks(player: LessonPlayer) -> impl IntoView {
-    let session = player.session();
-    let true_time = move || session.display_time.get().max(0.0) as i64;
+fn Clocks() -> impl IntoView {
+    let (run, playback) = (use_run(), use_playback());
+    let true_time = move || playback.time_us().max(0.0) as i64;
     let rows = move || {
-        let view = session.view();
+        let view = run.view();
         let clocks = view.nodes.iter().filter(|node| !node.is_client);
         let row = |node: &NodeView| {
             let offset = node.offset;
             let time = move || format::local_time(true_time().saturating_add(offset));
             let sign = if offset > 0 { "+" } else { "" };
             let skew = (offset != 0).then(|| format!(" ({sign}{})", format::local_time(offset)));
-            view! { <dt>{session.name(&node.id)}</dt><dd><span class:chg=offset != 0>{time}{skew}</span></dd> }
+            view! { <dt>{run.name(&node.id)}</dt><dd><span class:chg=offset != 0>{time}{skew}</span></dd> }
         };
         clocks.map(row).collect_view()
     };

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use faultline_chunk::chunk;
 use faultline_course::{Lesson, LessonPart, Settings};
 use faultline_i18n::tr;
+use faultline_model::Time;
 use faultline_player::player::{Command, Input, Player, PlottedRun, PrimaryAction, RunId, Transport};
 use faultline_player::runner::{LessonRunner, Pairing, Screen, TrialId, prepare_setup};
 use faultline_scene as scene;
@@ -19,7 +20,12 @@ use super::{end, fetch_code};
 use crate::platform::exchange::use_exchange;
 use crate::platform::progress::{ProgressStore, today};
 use crate::platform::visit::{self, Start};
-use crate::session::{Feature, Flow, LessonStatus, Remark, Session, Severity, Speed, Target};
+use crate::session::{
+    CurrentLesson, CurrentRun, Feature, Flow, LessonStatus, Navigator, Playback, Remark, Restrictions,
+    RunEditor, Speed, StageEffects, StageSetup, ViewMode, use_controller, use_current_lesson, use_editor,
+    use_navigator, use_playback, use_restrictions, use_run, use_stage_effects, use_stage_setup, use_startup,
+    use_view_mode,
+};
 use crate::ui::widgets::{focus_on, is_focus_lost, spawn_eager, when_fetched};
 use crate::ui::*;
 
@@ -47,7 +53,15 @@ handle! {
 
 /// The state behind a [`LessonPlayer`].
 pub struct PlayerSignals {
-    session: Session,
+    run: CurrentRun,
+    navigator: Navigator,
+    playback: Playback,
+    editor: RunEditor,
+    mode: ViewMode,
+    setup: StageSetup,
+    effects: StageEffects,
+    current_lesson: CurrentLesson,
+    restrictions: Restrictions,
     /// The store for the learner's progress, or `None` for an incident replay, which has no progress.
     store: Option<ProgressStore>,
     player: StoredValue<Player>,
@@ -57,88 +71,76 @@ pub struct PlayerSignals {
     pub pairing: RwSignal<Pairing>,
     /// Whether the final screen shows the quiz instead of the summary.
     pub quiz_open: RwSignal<bool>,
+    /// The time at which the visible part of the run starts.
+    pub start_time: StoredValue<Time>,
 }
 
 impl LessonPlayer {
     /// Starts a lesson at `screen`, or else where the learner left off.
-    pub fn begin(
-        session: Session,
-        store: ProgressStore,
-        lesson: Lesson,
-        screen: Option<Screen>,
-    ) -> LessonPlayer {
-        LessonPlayer::start(session, store, lesson, screen, &Place::default())
+    pub fn begin(store: ProgressStore, lesson: Lesson, screen: Option<Screen>) -> LessonPlayer {
+        LessonPlayer::start(store, lesson, screen, &Place::default())
     }
 
     /// Like [`LessonPlayer::begin`], but returns to the [`Place`] of a crash or a reload.
-    pub fn resume(
-        session: Session,
-        store: ProgressStore,
-        lesson: Lesson,
-        screen: Option<Screen>,
-    ) -> LessonPlayer {
+    pub fn resume(store: ProgressStore, lesson: Lesson, screen: Option<Screen>) -> LessonPlayer {
+        let (navigator, playback, startup) = (use_navigator(), use_playback(), use_startup());
         let place = Place::recover();
         if visit::start() == Start::Fresh || place.as_ref().is_some_and(|place| !place.is_linked) {
-            session.ignore_linked_run();
+            startup.ignore_linked_run();
         }
         let place = place.unwrap_or_default();
         if let Some(progress) = &place.progress {
             store.save_lesson(&lesson.slug, progress);
         }
-        let this = LessonPlayer::start(session, store, lesson, place.screen().or(screen), &place);
+        let this = LessonPlayer::start(store, lesson, place.screen().or(screen), &place);
         if !place.moves.is_empty() {
             this.send(Input::Reset);
         }
         for key in place.moves {
             this.send(Input::Move(key));
-            session.pause();
-            session.seek_to_end();
+            playback.pause();
+            navigator.seek_to_end();
             this.send(Input::Seek);
         }
         this
     }
 
-    fn start(
-        session: Session,
-        store: ProgressStore,
-        lesson: Lesson,
-        screen: Option<Screen>,
-        place: &Place,
-    ) -> LessonPlayer {
+    fn start(store: ProgressStore, lesson: Lesson, screen: Option<Screen>, place: &Place) -> LessonPlayer {
+        let (run, startup, mode) = (use_run(), use_startup(), use_view_mode());
         let lesson = Arc::new(lesson);
-        let progress = untrack(|| (!session.presenting.get()).then(|| store.lesson(&lesson.slug)));
+        let progress = untrack(|| (!mode.is_presenting()).then(|| store.lesson(&lesson.slug)));
         let mut runner = LessonRunner::new(lesson.clone(), progress.unwrap_or_default());
-        if session.restrictions.with_value(|limits| limits.disables(Feature::Answers)) {
+        if use_restrictions().disables(Feature::Answers) {
             runner.skip_predictions();
         }
-        let screen = checked_screen(session, &lesson, screen).filter(|screen| runner.open_screen(*screen));
+        let screen = checked_screen(&lesson, screen).filter(|screen| runner.open_screen(*screen));
         place.finish_phases(&mut runner);
         let scenario = lesson.scenario(&lesson.settings_at(runner.step_index()));
-        let is_linked = session.load_initial(scenario.clone());
-        let (seed, cursor) = untrack(|| (session.scenario().map(|loaded| loaded.seed), session.cursor()));
+        let is_linked = startup.load(scenario.clone());
+        let (seed, cursor) = untrack(|| (run.scenario().map(|loaded| loaded.seed), run.cursor()));
         // A linked run's seed belongs to that run only.
         let seed = seed.filter(|seed| *seed != scenario.seed && is_linked != Ok(true));
-        let this = LessonPlayer::attach(session, Some(store), Player::new(runner, seed));
+        let this = LessonPlayer::attach(Some(store), Player::new(runner, seed));
         match is_linked {
             Ok(true) => this.adopt(screen),
             Ok(false) => this.enter_at(cursor),
-            Err(error) => session.notify(Severity::Warning, error.0),
+            Err(error) => notify(Severity::Warning, error.0),
         }
         let exchange = use_exchange();
         exchange.ready(move || {
-            this.adopt(checked_screen(session, &this.lesson(), exchange.opened_screen()));
+            this.adopt(checked_screen(&this.lesson(), exchange.opened_screen()));
         });
         this
     }
 
     /// Creates a player for the short replay of an incident.
-    pub fn for_replay(session: Session, incident: Arc<Lesson>) -> LessonPlayer {
-        LessonPlayer::attach(session, None, new_player(None, incident))
+    pub fn for_replay(incident: Arc<Lesson>) -> LessonPlayer {
+        LessonPlayer::attach(None, new_player(None, incident))
     }
 
     /// Creates a player that has yet to enter its step or adopt a run.
-    pub fn attached(session: Session, store: ProgressStore, lesson: Lesson) -> LessonPlayer {
-        LessonPlayer::attach(session, Some(store), new_player(Some(store), Arc::new(lesson)))
+    pub fn attached(store: ProgressStore, lesson: Lesson) -> LessonPlayer {
+        LessonPlayer::attach(Some(store), new_player(Some(store), Arc::new(lesson)))
     }
 
     /// Switches to another lesson, without loading a run.
@@ -150,42 +152,51 @@ impl LessonPlayer {
     pub fn enter_at(self, cursor: u32) {
         self.send(Input::Enter);
         if cursor > 0 {
-            self.session.fast_forward(cursor, None);
-            self.session.seek(cursor);
+            self.navigator.fast_forward(cursor, None);
+            self.navigator.seek(cursor);
         }
     }
 
     /// Puts `player` in charge of the session's run.
-    fn attach(session: Session, store: Option<ProgressStore>, player: Player) -> LessonPlayer {
+    fn attach(store: Option<ProgressStore>, player: Player) -> LessonPlayer {
+        let (run, playback) = (use_run(), use_playback());
         let this = LessonPlayer::from_signals(PlayerSignals {
-            session,
+            run,
+            navigator: use_navigator(),
+            playback,
+            editor: use_editor(),
+            mode: use_view_mode(),
+            setup: use_stage_setup(),
+            effects: use_stage_effects(),
+            current_lesson: use_current_lesson(),
+            restrictions: use_restrictions(),
             store,
             player: StoredValue::new(player),
             changed: RwSignal::new(()),
             pairing: RwSignal::new(Pairing::default()),
             quiz_open: RwSignal::new(false),
+            start_time: StoredValue::new(Time::ZERO),
         });
-        session.on_input(move |input| match input {
+        let on_input = move |input| match input {
             Input::Next | Input::Back if store.is_none() || this.lesson().is_playground() => Flow::Continue,
             Input::Next => {
                 this.next();
                 Flow::Continue
             }
             input => this.dispatch(input),
-        });
-        session.on_tap(move |target| this.tap(target));
+        };
+        use_controller().attach(on_input, move |target| this.tap(target));
         let lesson = this.lesson();
-        session.chapter.set(lesson.chapter);
         // Don't override a speed that the URL or the learner chose.
-        if session.speed.get_untracked() == Speed::default() {
-            session.speed.set(Speed::Guided);
+        if untrack(|| playback.speed()) == Speed::default() {
+            playback.set_speed(Speed::Guided);
         }
         if lesson.steps.iter().any(|step| step.task.is_some()) {
             when_fetched(load_adviser, move |advise| advise(this));
         }
         effect(move |_| {
-            session.revision();
-            let is_playing = session.playing.get();
+            run.revision();
+            let is_playing = playback.is_playing();
             untrack(|| if is_playing { this.publish_staging() } else { this.send(Input::Seek) });
         });
         this
@@ -204,7 +215,7 @@ impl LessonPlayer {
 
     /// Tests the player's state against the run on the stage. Reactive.
     pub fn test(self, test: fn(&Player, &Timeline) -> bool) -> bool {
-        self.read(|player| self.session.with_timeline(|timeline| test(player, timeline))) == Some(true)
+        self.read(|player| self.run.with_timeline(|timeline| test(player, timeline))) == Some(true)
     }
 
     pub fn lesson(self) -> Arc<Lesson> {
@@ -216,13 +227,9 @@ impl LessonPlayer {
         self.player.with_value(|player| (player.runner().lesson().clone(), player.runner().step_index()))
     }
 
-    pub fn session(self) -> Session {
-        self.session
-    }
-
     /// Returns the effect of the main button. Reactive.
     pub fn primary_action(self) -> Option<PrimaryAction> {
-        self.session.playing.track();
+        self.playback.is_playing();
         self.read(|player| player.primary_action(self.transport()))
     }
 
@@ -270,7 +277,7 @@ impl LessonPlayer {
                 Ok(()) if screen() == before => self.send(Input::Next),
                 Ok(()) => {}
                 // After a deployment, the old chunks are gone, and only a reload helps.
-                Err(reason) => self.session.notify(
+                Err(reason) => notify(
                     Severity::Warning,
                     tr!("The next step could not be loaded: {reason}. Try again, or reload the page."),
                 ),
@@ -291,7 +298,7 @@ impl LessonPlayer {
     pub fn submit_pairing(self) -> bool {
         self.send(Input::Match(self.pairing.get_untracked()));
         let (slug, answer) = (&self.lesson().slug, untrack(|| self.with(|it| it.matching_answer().cloned())));
-        let store = self.store.filter(|_| !self.session.presenting.get_untracked());
+        let store = self.store.filter(|_| !untrack(|| self.mode.is_presenting()));
         if let Some((store, answer)) = store.zip(answer.as_ref()) {
             store.update(|progress| progress.schedule_matching_reviews(slug, answer, today()));
         }
@@ -299,18 +306,18 @@ impl LessonPlayer {
     }
 
     /// Makes the move that is attached to a tapped part of the stage. Returns `false` if there is none.
-    fn tap(self, target: &Target) -> bool {
-        let Some(target) = target.on_stage() else { return false };
-        if self.session.details.get_untracked() || self.faults_disabled() {
+    fn tap(self, target: scene::Target) -> bool {
+        if untrack(|| self.mode.shows_details()) || self.faults_disabled() {
             return false;
         }
         let answer = |timeline: &Timeline| self.player.with_value(|it| it.answer_at(target, timeline));
-        if let Some(option) = untrack(|| self.session.with_timeline(answer)).flatten() {
+        if let Some(option) = untrack(|| self.run.with_timeline(answer)).flatten() {
             self.predict(option);
             return true;
         }
         let mut commands = self.update(Input::Tap(target));
-        if self.session.config.with_untracked(|config| config.has_menus && !config.inspects) {
+        let config = untrack(|| self.setup.config());
+        if config.has_menus && !config.inspects {
             // A tap that makes no move opens a menu, instead of only getting a remark.
             commands.retain(|command| !matches!(command, Command::Remark(..)));
         }
@@ -323,7 +330,7 @@ impl LessonPlayer {
 
     /// Returns `true` if the URL hides or locks all interventions.
     pub fn faults_disabled(self) -> bool {
-        self.session.restrictions.with_value(|limits| limits.disables(Feature::Faults))
+        self.restrictions.disables(Feature::Faults)
     }
 
     /// Sends an input to the player and carries out its commands.
@@ -338,7 +345,7 @@ impl LessonPlayer {
             let transport = self.transport();
             let update =
                 |timeline: &Timeline| self.player.try_update_value(|it| steer(it, timeline, transport))?;
-            let Some(commands) = self.session.with_timeline(update).flatten() else { return false };
+            let Some(commands) = self.run.with_timeline(update).flatten() else { return false };
             self.execute(commands);
             self.publish();
             self.publish_staging();
@@ -347,12 +354,11 @@ impl LessonPlayer {
     }
 
     fn dispatch(self, input: Input) -> Flow {
-        let session = self.session;
         let animation_state = || {
             let state = |timeline: &Timeline| self.player.with_value(|it| it.animation_state(timeline));
-            untrack(|| (session.revision(), session.with_timeline(state)))
+            untrack(|| (self.run.revision(), self.run.with_timeline(state)))
         };
-        let is_intervention = || untrack(|| session.with_timeline(|it| it.action_at(it.cursor()).is_some()));
+        let is_intervention = || untrack(|| self.run.with_timeline(|it| it.action_at(it.cursor()).is_some()));
         let (is_event, is_seek) = (input == Input::Event, input == Input::Seek);
         let before = matches!(input, Input::Tick(_)).then(animation_state);
         let commands = self.update(input);
@@ -373,12 +379,12 @@ impl LessonPlayer {
         let transport = self.transport();
         let update =
             |timeline: &Timeline| self.player.try_update_value(|it| it.update(input, timeline, transport));
-        untrack(|| self.session.with_timeline(update)).flatten().unwrap_or_default()
+        untrack(|| self.run.with_timeline(update)).flatten().unwrap_or_default()
     }
 
     /// Returns the state of playback without subscribing.
     pub fn transport(self) -> Transport {
-        match (self.session.playing.get_untracked(), self.session.speed.get_untracked()) {
+        match untrack(|| (self.playback.is_playing(), self.playback.speed())) {
             (false, _) => Transport::Paused,
             (true, Speed::Guided) => Transport::Guided,
             (true, _) => Transport::Manual,
@@ -386,41 +392,39 @@ impl LessonPlayer {
     }
 
     fn execute(self, commands: Vec<Command>) -> Flow {
-        let (session, mut flow) = (self.session, Flow::Continue);
+        let mut flow = Flow::Continue;
         for command in commands {
             match command {
                 Command::Load(timeline) => self.load(*timeline),
-                Command::Play => session.play(),
+                Command::Play => self.playback.play(),
                 Command::Pause => {
-                    if session.playing.get_untracked() {
-                        session.playing.set(false);
-                    }
+                    self.playback.set_playing(false);
                     flow = Flow::Stop;
                 }
-                Command::Advance(advance) => session.advance_guided(advance),
+                Command::Advance(advance) => self.playback.advance_guided(advance),
                 Command::Yield => flow = Flow::Stop,
-                Command::Step(count) => session.step_by(count),
-                Command::Act(action) => session.act_or_warn(action),
+                Command::Step(count) => self.navigator.step_by(count),
+                Command::Act(action) => self.editor.act_or_warn(action),
                 Command::Perform(line) => {
-                    if let Err(error) = session.perform(&line) {
-                        session.notify(Severity::Warning, error.0);
+                    if let Err(error) = self.editor.perform(&line) {
+                        notify(Severity::Warning, error.0);
                     }
                 }
-                Command::Forget(position) => session.forget_before(position),
+                Command::Forget(position) => self.editor.forget_before(position),
                 Command::Remark(target, text) => {
-                    session.announce(text.clone());
-                    session.remark.set(Some(Remark::new(target.map(scene::Key::from), text)));
+                    announce(text.clone());
+                    self.effects.set_remark(Some(Remark { anchor: target.map(scene::Key::from), text }));
                 }
-                Command::Celebrate => session.wins.update(|wins| *wins += 1),
+                Command::Celebrate => self.effects.set_celebrating(true),
                 Command::Announce(text) if text.is_empty() => {}
-                Command::Announce(text) => session.announce(text),
-                Command::Notify(text) => session.notify(Severity::Info, text),
+                Command::Announce(text) => announce(text),
+                Command::Notify(text) => notify(Severity::Info, text),
                 Command::Conclude(text) => self.conclude(text),
                 Command::ShowScreen(screen) => self.show_screen(screen),
                 Command::ShowAnswers => show_answers(),
                 // Every input that isn't routine ends by publishing, which saves.
                 Command::Save => {}
-                Command::Fail(error) => session.notify(Severity::Warning, error.to_string()),
+                Command::Fail(error) => notify(Severity::Warning, error.to_string()),
             }
         }
         flow
@@ -430,7 +434,7 @@ impl LessonPlayer {
     pub fn adopt(self, screen: Option<Screen>) {
         self.send(Input::Adopt(screen));
         // The run's snapshot was taken before the step's labels were known.
-        self.session.publish();
+        self.editor.relabel();
         let (lesson, step) = self.place();
         let Ok(setup) = prepare_setup(&lesson, step, &Settings::default()) else { return };
         let start = |run: &Timeline| {
@@ -439,28 +443,27 @@ impl LessonPlayer {
             let limit = first_move.map_or(u32::MAX, |intervention| intervention.after);
             setup.timeline.cursor().min(limit).min(run.cursor())
         };
-        if let Some(start) = untrack(|| self.session.with_timeline(start)) {
-            self.session.start_cursor.set(start);
+        if let Some(start) = untrack(|| self.run.with_timeline(start)) {
+            self.navigator.set_start_cursor(start);
         }
     }
 
     fn load(self, timeline: Timeline) {
-        let session = self.session;
         // The first snapshot of the run needs the step's labels.
         self.publish();
-        session.drag.set(None);
-        session.remark.set(None);
-        session.open(timeline);
+        self.effects.set_drag(None);
+        self.effects.set_remark(None);
+        self.editor.open(timeline);
         if let Some((cursor, time)) = self.player.with_value(Player::start) {
-            session.start_cursor.set(cursor);
-            session.start_time.set(time.0 as f64);
+            self.navigator.set_start_cursor(cursor);
+            self.start_time.set_value(time);
         }
         self.publish_staging();
     }
 
     fn conclude(self, text: String) {
         if !text.is_empty() {
-            Timeout::new(VERDICT_DELAY_MS, move || self.session.announce(text)).forget();
+            Timeout::new(VERDICT_DELAY_MS, move || announce(text)).forget();
         }
         if self.store.is_none() {
             return;
@@ -481,7 +484,7 @@ impl LessonPlayer {
     }
 
     fn show_screen(self, screen: Screen) {
-        self.session.wins.set(0);
+        self.effects.set_celebrating(false);
         if screen != Screen::End {
             self.quiz_open.set(false);
         }
@@ -497,39 +500,28 @@ impl LessonPlayer {
 
     /// Publishes the player's state to the text pane, the session and the progress store.
     fn publish(self) {
-        let session = self.session;
         self.changed.set(());
         let player = &*self.player.read_value();
         let config = stage_config(player);
-        let config = if self.faults_disabled() { config.read_only() } else { config };
-        if let Some(lifted) =
-            session.config.with_untracked(|old| old.refusal).filter(|old| config.refusal != Some(old))
-        {
-            session.notices.update(|notices| notices.retain(|notice| notice.text != lifted));
-        }
-        if session.config.with_untracked(|old| *old != config) {
-            session.config.set(config);
-        }
-        session.end_cursor.set_value(player.end());
+        self.setup.set_config(if self.faults_disabled() { config.read_only() } else { config });
+        self.navigator.set_end_cursor(player.end());
         let Some(store) = self.store else { return };
         let settled = player.settled_runner();
         // A SCORM package reads the score when the progress is saved.
         let status = LessonStatus { score: settled.score(), ..status(player.runner()) };
-        let progress = (!session.presenting.get_untracked()).then(|| settled.progress());
+        let progress = (!untrack(|| self.mode.is_presenting())).then(|| settled.progress());
         Place::save(player, progress);
         if let Some(progress) = progress.filter(|it| untrack(|| store.lesson(&status.slug) != **it)) {
             store.save_lesson(&status.slug, progress);
         }
-        if session.lesson.with_untracked(|old| old.as_ref() != Some(&status)) {
-            session.lesson.set(Some(status));
-        }
+        self.current_lesson.set_status(status);
     }
 
     fn publish_staging(self) {
-        let session = self.session;
         let staging = untrack(|| {
-            let view = session.view();
-            session.with_timeline(|timeline| self.player.with_value(|player| player.staging(timeline, &view)))
+            let view = self.run.view();
+            self.run
+                .with_timeline(|timeline| self.player.with_value(|player| player.staging(timeline, &view)))
         });
         let Some(mut staging) = staging else { return };
         if self.faults_disabled() {
@@ -540,9 +532,7 @@ impl LessonPlayer {
             // An incident isn't the learner's try, so there is nothing to keep beside the next run.
             (staging.previous, staging.overlay.title) = (None, String::new());
         }
-        if session.staging.with_untracked(|old| *old != staging) {
-            session.staging.set(staging);
-        }
+        self.setup.set_staging(staging);
     }
 }
 
@@ -552,10 +542,10 @@ fn new_player(store: Option<ProgressStore>, lesson: Arc<Lesson>) -> Player {
 }
 
 /// Returns `screen` if the lesson has it, and warns if it doesn't.
-fn checked_screen(session: Session, lesson: &Lesson, screen: Option<Screen>) -> Option<Screen> {
+fn checked_screen(lesson: &Lesson, screen: Option<Screen>) -> Option<Screen> {
     match screen {
         Some(Screen::Step(step)) if step >= lesson.steps.len() => {
-            session.notify(Severity::Warning, tr!("This lesson has no step {step}.", step = step + 1));
+            notify(Severity::Warning, tr!("This lesson has no step {step}.", step = step + 1));
             None
         }
         _ => screen,

@@ -6,7 +6,7 @@ use faultline_player::player::{Input, Player};
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::step::ticks;
-use crate::session::Feature;
+use crate::session::{Feature, use_restrictions, use_run};
 use crate::ui::widgets::{hand_off_focus, reveal};
 use crate::ui::*;
 
@@ -30,7 +30,7 @@ fn dare(player: LessonPlayer, index: usize, goal: Goal) -> View {
     let (id, name) = (StoredValue::new(id), plain_text(&text));
     let is_met = Memo::new(move |_| player.with(|runner| runner.goal_cost(&id.read_value()).is_some()));
     let hint_count = Memo::new(move |_| player.with(|runner| runner.revealed_hints(&id.read_value())));
-    let has_help = !player.session().restrictions.with_value(|limits| limits.disables(Feature::Hints));
+    let has_help = !use_restrictions().disables(Feature::Hints);
     // On a phone, the dare that was just met may be out of view.
     effect(move |was_met: Option<bool>| {
         if is_met.get() && was_met == Some(false) {
@@ -61,10 +61,10 @@ fn dare(player: LessonPlayer, index: usize, goal: Goal) -> View {
 }
 
 fn control(player: LessonPlayer, index: usize, Control { label, values, .. }: Control) -> View {
-    let session = player.session();
+    let run = use_run();
     let value = Memo::new(move |_| {
         player
-            .read(|it| session.with_timeline(|timeline| it.control_value(index, timeline)))
+            .read(|it| run.with_timeline(|timeline| it.control_value(index, timeline)))
             .flatten()
             .unwrap_or(0)
     });

@@ -16,7 +16,6 @@ use super::step::Explanation;
 use crate::platform::language;
 use crate::platform::location::{is_puzzle_page, query_parameter};
 use crate::platform::progress::ProgressStore;
-use crate::session::Severity;
 use crate::shell::copy_to_clipboard;
 use crate::ui::widgets::{LazyPane, focus_on, hand_off_focus, spawn_eager};
 use crate::ui::*;
@@ -94,7 +93,7 @@ fn opening(player: LessonPlayer) -> View {
 
 /// Shows what a shared link brings: a friend's number of `moves`, or their `solution`, which plays only on request.
 fn invitation(player: LessonPlayer, par: u32) -> View {
-    let warn = |text: &'static str| player.session().notify(Severity::Warning, text);
+    let warn = |text: &'static str| notify(Severity::Warning, text);
     if let Some(code) = query_parameter("solution") {
         let Some(moves) = Referee::new(&player.lesson()).and_then(|referee| referee.decode(&code)) else {
             warn(tr!("The solution in this link doesn’t win this puzzle. The link may have been cut off."));
@@ -214,7 +213,7 @@ fn sharing(player: LessonPlayer, moves: &[&str]) -> View {
         let url = format!("{page}?{query}");
         let copy = move |_| {
             link.set(url.clone());
-            copy_to_clipboard(player.session(), url.clone(), "#puzzle-link", copied);
+            copy_to_clipboard(url.clone(), "#puzzle-link", copied);
         };
         view! { <button type="button" class="btn" on:click=copy>{label}</button> }
     };

@@ -25,7 +25,7 @@ pub fn ReviewCard(player: LessonPlayer) -> impl IntoView {
     let host = ReviewHost {
         occasion: slug.clone(),
         heading: tr!("Review").to_owned(),
-        announce: Callback::new(move |text: &'static str| player.session().announce(text)),
+        announce: Callback::new(announce),
         on_close: Callback::new(|_| _ = focus_on(".lesson-step-title")),
     };
     untrack(|| store.due_review(&slug)).map(|review| review_card(store, review, host))

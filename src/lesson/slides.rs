@@ -21,7 +21,7 @@ use super::scroll::begin_reading;
 use super::step::{Caption, ChoiceFeedback, DialControl, Explanation, FollowUp, mount_chart};
 use super::{fetch_code, footer, language_notice};
 use crate::platform::visit;
-use crate::session::StepDirection;
+use crate::session::{CurrentRun, Playback, StepDirection, use_playback, use_run};
 use crate::shell::keys;
 use crate::shell::present::{Remote, fit_text};
 use crate::ui::widgets::{LazyPane, PaneFuture};
@@ -42,6 +42,8 @@ pub fn fetch(player: LessonPlayer) -> PaneFuture {
 struct Lecture {
     player: LessonPlayer,
     presenter: StoredValue<Option<Presenter>>,
+    run: CurrentRun,
+    playback: Playback,
 }
 
 impl Lecture {
@@ -52,7 +54,7 @@ impl Lecture {
             presenter.set_value(Some(started));
             Some(commands)
         });
-        Lecture { player, presenter }
+        Lecture { player, presenter, run: use_run(), playback: use_playback() }
     }
 
     /// Returns to the same slide after a crash. The player treats all slides after the steps as one screen.
@@ -94,13 +96,12 @@ impl Lecture {
 
     /// Returns the label of the next beat. Reactive.
     fn label(self) -> Option<String> {
-        let session = self.player.session();
-        session.playing.track();
+        self.playback.is_playing();
         self.player.read(|player| {
             let presenter = self.presenter.read_value();
             let transport = self.player.transport();
             let beat =
-                session.with_timeline(|it| (*presenter).as_ref()?.next_beat(player, it, transport))??;
+                self.run.with_timeline(|it| (*presenter).as_ref()?.next_beat(player, it, transport))??;
             Some(describe(&beat, player.runner()))
         })
     }

@@ -13,6 +13,7 @@ pub fn stage_config(player: &Player) -> StageConfig {
     let step = lesson.steps.get(index);
     let has_menus = player.playground().is_some();
     StageConfig {
+        chapter: runner.lesson().chapter,
         palette: (!has_menus).then(|| if player.is_task() { vec![] } else { lesson.palette.clone() }),
         has_menus,
         inspects: lesson.is_outage(),

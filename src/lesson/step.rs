@@ -19,7 +19,7 @@ use super::player::LessonPlayer;
 use super::playground::PlaygroundPane;
 use super::prose::{blocks, correction, line};
 use super::scroll::{focus_primary_button, show_feedback};
-use crate::session::Feature;
+use crate::session::{Feature, use_restrictions, use_stage_setup, use_view_mode};
 use crate::ui::widgets::{LazyPane, lazy, reveal};
 use crate::ui::*;
 
@@ -57,11 +57,11 @@ chunk! {
 /// The step with the given index.
 #[component]
 pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
+    let mode = use_view_mode();
     let lesson = player.lesson();
     let Some(content) = lesson.steps.get(step) else {
         return ().into_view();
     };
-    let details = player.session().details;
     let Step { title, prose, prediction, matching, dial, chart, explanation, contrast, goals, .. } = content;
     let (title, prediction, matching, dial) =
         (title.clone(), prediction.clone(), matching.clone(), dial.clone());
@@ -70,8 +70,7 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
     let has_question = content.has_prediction() && !content.predicts_moves();
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
     let prediction = prediction.map(|prediction| view! { <Question player prediction/> });
-    let answers_disabled =
-        player.session().restrictions.with_value(|limits| limits.disables(Feature::Answers));
+    let answers_disabled = use_restrictions().disables(Feature::Answers);
     let matching = matching
         .filter(|_| !answers_disabled)
         .map(|matching| lazy(tr!("The question"), move || show_pairs(player, matching.clone(), phase)));
@@ -104,7 +103,7 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
         {goals}
         {below}
         <FollowUp player/>
-        <Show when=move || details.get()>
+        <Show when=move || mode.shows_details()>
             {lazy(tr!("The details"), move || show_details(player, contrast.get_value()))}
         </Show>
     }
@@ -112,9 +111,10 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
 
 /// Mounts the step's chart below the stage, once it can't give away the answer.
 pub fn mount_chart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl IntoView {
+    let setup = use_stage_setup();
     let (chart, answered) = (StoredValue::new(chart), Memo::new(move |_| phase.get() > Phase::Predict));
     move || {
-        let container: web_sys::Element = player.session().chart.get().filter(|_| answered.get())?.into();
+        let container: web_sys::Element = setup.chart_slot().get().filter(|_| answered.get())?.into();
         Some(
             view! { <Portal mount=container>{lazy(tr!("The chart"), move || show_chart(player, chart.get_value()))}</Portal> },
         )
@@ -179,6 +179,7 @@ pub fn Explanation(player: LessonPlayer, explanation: Vec<Block>) -> impl IntoVi
 /// The prediction. Pressing an answer starts the run that tests it.
 #[component]
 fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
+    let mode = use_view_mode();
     let chosen =
         Memo::new(move |_| player.with(LessonRunner::prediction_answer).map(|it| it.option as usize));
     let is_revealed = Memo::new(move |_| player.read(Player::reveals_answer));
@@ -186,7 +187,7 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
         chosen.get().is_some() && !is_revealed.get() && player.with(LessonRunner::phase) == Phase::Solve
     });
     let question = StoredValue::new(prediction.clone());
-    let limits = player.session().restrictions.get_value();
+    let limits = use_restrictions();
     let (hidden, closed) = (limits.hidden.contains(&Feature::Answers), limits.disables(Feature::Answers));
     let option = move |(index, option): (usize, Choice)| {
         let (right, name) = (option.correct, plain_text(&option.text));
@@ -219,7 +220,7 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
     let options = prediction.options.into_iter().enumerate().map(option).collect_view();
     // The workbench offers the answer's own run.
     let belief = move || {
-        let index = chosen.get().filter(|_| is_revealed.get() && player.session().details.get())?;
+        let index = chosen.get().filter(|_| is_revealed.get() && mode.shows_details())?;
         let choice = question.with_value(|question| question.options.get(index).cloned())?;
         Some(lazy(tr!("The answer"), move || show_belief(player, choice.clone(), index)))
     };

@@ -15,7 +15,7 @@ use super::fetch_code;
 use super::player::LessonPlayer;
 use super::prose::{blocks, line};
 use crate::platform::prerender;
-use crate::session::Session;
+use crate::session::{self, use_editor, use_view_mode};
 use crate::ui::widgets::LazyPane;
 use crate::ui::*;
 use crate::workbench::history::load_order;
@@ -213,8 +213,8 @@ fn picture(lesson: &Lesson, step: usize, at_outcome: bool, history: Option<LazyP
     if let Some(outcome) = outcome.filter(|_| at_outcome) {
         timeline.seek(outcome);
     }
-    let session = Session::provide();
-    session.set_details(false);
-    session.open(timeline);
+    session::provide();
+    use_view_mode().set_details(false);
+    use_editor().open(timeline);
     history()
 }

@@ -19,9 +19,12 @@ use crate::lesson::{EmbeddedLessonPane, LessonStage};
 use crate::platform::lab::EMBED_SLUG;
 use crate::platform::page_url::{Controls, EmbedView, PageUrl};
 use crate::platform::progress::ProgressStore;
-use crate::session::{Feature, Session, Severity};
+use crate::session::{
+    Feature, use_current_lesson, use_navigator, use_playback, use_restrictions, use_run, use_stage_setup,
+    use_view_mode,
+};
 use crate::shell::{CompactTransport, keys, present};
-use crate::ui::widgets::{LazyPane, LiveRegion, PaneFuture, lazy, lazy_from};
+use crate::ui::widgets::{LazyPane, PaneFuture, lazy, lazy_from};
 use crate::ui::*;
 use crate::workbench::history::StageOrHistory;
 use crate::workbench::spacetime::load_diagram;
@@ -33,16 +36,20 @@ const SANDBOX_PREFIX: &str = "free/";
 
 /// The root component of an embed.
 #[component]
-pub fn Embed(url: PageUrl) -> impl IntoView {
+pub fn Embed(mut url: PageUrl) -> impl IntoView {
     let slug = url.page.slug();
-    let session = shell::start_session(&url);
     // Embeds have no workbench; the footer links to the full page instead.
-    session.restrictions.update_value(|restrictions| restrictions.hidden.push(Feature::Details));
+    url.restrictions.hidden.push(Feature::Details);
+    shell::start_session(&url);
+    let (run, navigator, playback) = (use_run(), use_navigator(), use_playback());
+    let (mode, current_lesson) = (use_view_mode(), use_current_lesson());
     // An embed has no room for the list of shortcuts, so show a summary.
     keys::listen(move || {
-        session.notify(
+        notify(
             Severity::Info,
-            tr!("Space plays, ← and → step through events, Enter opens a menu. Open in Faultline for more shortcuts."),
+            tr!(
+                "Space plays, ← and → step through events, Enter opens a menu. Open in Faultline for more shortcuts."
+            ),
         );
     });
     let sandbox_protocol = slug.strip_prefix(SANDBOX_PREFIX).map(str::to_owned);
@@ -65,11 +72,11 @@ pub fn Embed(url: PageUrl) -> impl IntoView {
         Some(EmbedView::Both) => EmbedContent::Both,
         _ => EmbedContent::SingleView,
     };
-    session.presenting.set(url.present && content == EmbedContent::Lesson);
-    deck::listen(session, sandbox_protocol.is_none() && url.view.is_some());
+    mode.set_presenting(url.present && content == EmbedContent::Lesson);
+    deck::listen(sandbox_protocol.is_none() && url.view.is_some());
     if content != EmbedContent::Lesson {
-        let has_end = move || session.end_cursor.get_value().is_some();
-        keys::on_page_key(move |direction| !has_end() && deck::turn_open_run(session, direction));
+        let has_end = move || navigator.end_cursor().is_some();
+        keys::on_page_key(move |direction| !has_end() && deck::turn_open_run(run, playback, direction));
     }
     // The wheel scrolls the host page. With Ctrl held (how browsers report a pinch), it zooms the stage.
     let on_wheel = move |event: WheelEvent| {
@@ -77,10 +84,10 @@ pub fn Embed(url: PageUrl) -> impl IntoView {
             event.stop_propagation();
         }
     };
-    api::install_embed(session, height::preferred_height(content, embed));
-    session.set_details(slug == EMBED_SLUG || sandbox_protocol.is_some() && url.workbench);
-    let hide_footer = session.restrictions.with_value(|restrictions| restrictions.disables(Feature::Share));
-    let href = move || match session.lesson_screen() {
+    api::install_embed(height::preferred_height(content, embed));
+    mode.set_details(slug == EMBED_SLUG || sandbox_protocol.is_some() && url.workbench);
+    let hide_footer = use_restrictions().disables(Feature::Share);
+    let href = move || match current_lesson.screen() {
         None | Some(Screen::Step(0)) => path.clone(),
         Some(screen) => format!("{path}?step={}", screen.to_parameter()),
     };
@@ -93,16 +100,14 @@ pub fn Embed(url: PageUrl) -> impl IntoView {
             </footer>
         }
     });
-    let bar = session.presenting.get_untracked().then(|| present::bar(Signal::stored(title.clone())));
+    let bar = untrack(|| mode.is_presenting()).then(|| present::bar(Signal::stored(title.clone())));
     let player = match sandbox_protocol {
-        Some(_) if slug == EMBED_SLUG => {
-            lazy(tr!("The code lab"), move || load_lab_player(session, url.clone()))
-        }
-        Some(protocol) => sandbox_player(session, protocol, url),
-        None => lesson_player(session, &url, slug, title),
+        Some(_) if slug == EMBED_SLUG => lazy(tr!("The code lab"), move || load_lab_player(url.clone())),
+        Some(protocol) => sandbox_player(protocol, url),
+        None => lesson_player(&url, slug, title),
     };
     view! {
-        <div class="app plain embed" class:presenting=session.presenting node_ref=embed on:wheel:capture=on_wheel>
+        <div class="app plain embed" class:presenting=move || mode.is_presenting() node_ref=embed on:wheel:capture=on_wheel>
             {bar}
             {player}
             {footer}
@@ -112,7 +117,8 @@ pub fn Embed(url: PageUrl) -> impl IntoView {
 }
 
 /// Renders a whole lesson, or a single step without its text.
-fn lesson_player(session: Session, url: &PageUrl, slug: String, title: String) -> View {
+fn lesson_player(url: &PageUrl, slug: String, title: String) -> View {
+    let setup = use_stage_setup();
     let step = url.step;
     let lesson = match url.view {
         // Show the whole lesson unless the URL selects a view.
@@ -120,7 +126,7 @@ fn lesson_player(session: Session, url: &PageUrl, slug: String, title: String) -
         Some(_) => view! { <h1 class="sr">{title}</h1><LessonStage slug step/> },
     };
     let (view, controls) = (url.view, url.controls);
-    let has_diagram = move || view.is_none() && session.config.with(|config| config.show_diagram);
+    let has_diagram = move || view.is_none() && setup.config().show_diagram;
     view! {
         <main class="player" data-view=view_attribute(view) class:drawn=has_diagram>
             {lesson}
@@ -131,14 +137,15 @@ fn lesson_player(session: Session, url: &PageUrl, slug: String, title: String) -
 }
 
 /// Renders a sandbox once its protocol has loaded.
-fn sandbox_player(session: Session, protocol: String, url: PageUrl) -> View {
+fn sandbox_player(protocol: String, url: PageUrl) -> View {
     let (view, controls) = (Some(url.view.unwrap_or_default()), url.controls);
+    let loader = sandbox::Loader::new();
     let fetch = move || -> PaneFuture {
         let (protocol, url) = (protocol.clone(), url.clone());
         Box::pin(async move {
-            let prepared = sandbox::prepare(session, &protocol).await?;
+            let prepared = loader.prepare(&protocol).await?;
             let pane: LazyPane = Rc::new(move || {
-                untrack(|| Sandbox::start(session, ProgressStore::provide_separate(None), &prepared, &url));
+                untrack(|| Sandbox::start(ProgressStore::provide_separate(None), &prepared, &url));
                 view! {
                     <main class="player" data-view=view_attribute(view)>
                         <h1 class="sr">{translate(prepared.info.name)}</h1>
@@ -154,10 +161,10 @@ fn sandbox_player(session: Session, protocol: String, url: PageUrl) -> View {
 
 chunk! {
     /// Loads the player for a code lab run, which asks before running the code.
-    lab: fn load_lab_player(session: Session, url: PageUrl) -> LazyPane {
+    lab: fn load_lab_player(url: PageUrl) -> LazyPane {
         let (view, controls) = (Some(url.view.unwrap_or_default()), url.controls);
         Rc::new(move || {
-            lab::embedded(session, url.startup.run.clone(), move || view! {
+            lab::embedded(url.startup.run.clone(), move || view! {
                 <main class="player" data-view=view_attribute(view)>
                     <h1 class="sr">{tr!("Code lab")}</h1>
                     {panes(view, controls, false)}

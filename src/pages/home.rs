@@ -27,7 +27,7 @@ pub fn Home(
     warnings: Vec<String>,
 ) -> impl IntoView {
     let store = ProgressStore::provide();
-    Exchange::provide(&PageKind::Home, None);
+    Exchange::provide(&PageKind::Home);
     prerender::hand_over();
     let search = Search::from_url();
     // A search covers the whole course.

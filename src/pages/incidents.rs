@@ -8,9 +8,10 @@ use faultline_course::find_lesson;
 use crate::api;
 use crate::lesson::IncidentPane;
 use crate::platform::page_url::PageUrl;
-use crate::session::Pane;
+use crate::session::{use_run, use_view_mode};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
+use crate::workbench::Pane;
 
 /// Renders the page of the incident that `url` names.
 #[component]
@@ -23,14 +24,15 @@ pub fn Incident(url: PageUrl) -> impl IntoView {
         let _ = location.replace(&format!("incidents/{other}/{query}{run}"));
         return ().into_view();
     }
-    let session = shell::start_session(&url);
-    session.set_details(shell::details_were_open());
-    api::install(session);
+    shell::start_session(&url);
+    let (run, mode) = (use_run(), use_view_mode());
+    mode.set_details(shell::details_were_open());
+    api::install();
     let title = RwSignal::new(None::<String>);
     let heading = Signal::derive(move || Heading {
         title: title.get().unwrap_or_else(|| tr!("Incidents").to_owned()),
         embed: None,
-        sandbox: session
+        sandbox: run
             .metadata()
             .map(|metadata| metadata.slug.to_owned())
             .filter(|slug| catalog::find(slug).is_ok()),

@@ -25,10 +25,11 @@ use self::workspace::Workspace;
 use crate::api;
 use crate::platform::lab::{EMBED_SLUG, custom_exercise, needs_consent};
 use crate::platform::page_url::{PageKind, PageUrl};
-use crate::session::Pane;
+use crate::session::use_view_mode;
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::LazyPane;
 use crate::ui::*;
+use crate::workbench::Pane;
 
 /// The last part of the address at which a teacher's exercise file opens.
 const CUSTOM: &str = "custom";
@@ -70,16 +71,16 @@ fn forward(page: &str, run: &Run) -> bool {
 }
 
 fn exercise_page(url: &PageUrl, page: String, exercise: Exercise, linked: Option<Run>) -> View {
-    let session = shell::start_session(url);
-    session.set_details(false);
-    api::install(session);
+    shell::start_session(url);
+    use_view_mode().set_details(false);
+    api::install();
     let heading = Signal::stored(Heading {
         title: translate(&exercise.title).to_owned(),
         embed: Some(EMBED_SLUG.to_owned()),
         sandbox: None,
         left_tab_label: tr!("Code"),
     });
-    let workspace = Workspace::new(session, &page, exercise, linked.is_some());
+    let workspace = Workspace::new(&page, exercise, linked.is_some());
     let first = if linked.is_some() { Pane::Stage } else { Pane::Lesson };
     if let Some(run) = linked {
         workspace.offer(run);

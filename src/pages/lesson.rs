@@ -8,28 +8,30 @@ use faultline_course::find_lesson;
 use crate::api;
 use crate::lesson::LessonPane;
 use crate::platform::page_url::PageUrl;
-use crate::session::{Pane, Severity};
+use crate::session::{use_current_lesson, use_run, use_view_mode};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
+use crate::workbench::Pane;
 
 /// Renders the page for the lesson or puzzle `slug`.
 #[component]
 pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
-    let session = shell::start_session(&url);
-    session.set_details(shell::details_were_open());
-    api::install(session);
+    shell::start_session(&url);
+    let (run, mode, current_lesson) = (use_run(), use_view_mode(), use_current_lesson());
+    mode.set_details(shell::details_were_open());
+    api::install();
     if url.view.is_some() {
-        session.notify(Severity::Info, tr!("The view parameter applies only to embeds."));
+        notify(Severity::Info, tr!("The view parameter applies only to embeds."));
     }
     let lesson_slug = slug.clone();
     let heading = Signal::derive(move || {
         let entry = find_lesson(&lesson_slug);
         let outline_title = entry.map(|(_, lesson)| translate(lesson.title).to_owned());
-        let loaded_title = session.lesson.with(|lesson| lesson.as_ref().map(|lesson| lesson.title.clone()));
+        let loaded_title = current_lesson.status().map(|lesson| lesson.title.clone());
         Heading {
             title: loaded_title.or(outline_title).unwrap_or_else(|| lesson_slug.clone()),
             embed: entry.map(|_| lesson_slug.clone()),
-            sandbox: session
+            sandbox: run
                 .metadata()
                 .map(|metadata| metadata.slug.to_owned())
                 .filter(|slug| catalog::find(slug).is_ok()),

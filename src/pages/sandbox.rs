@@ -21,10 +21,14 @@ use crate::platform::exchange::{Exchange, use_exchange};
 use crate::platform::page_url::PageUrl;
 use crate::platform::progress::ProgressStore;
 use crate::platform::visit::{self, Start};
-use crate::session::{Pane, Session, SessionError, Severity};
+use crate::session::{
+    CurrentRun, Navigator, Playback, RunEditor, SessionError, Startup, use_editor, use_navigator,
+    use_playback, use_run, use_startup, use_view_mode,
+};
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::{LazyPane, PaneFuture, lazy_from};
 use crate::ui::*;
+use crate::workbench::Pane;
 
 /// The key under which the state of the Details button survives a reload.
 const DETAILS_KEY: &str = "details";
@@ -36,15 +40,17 @@ pub fn SandboxPage(url: PageUrl) -> impl IntoView {
     if let Err(error) = catalog::find(&slug) {
         return view! { <UnknownProtocol message=error.to_string()/> };
     }
-    let session = shell::start_session(&url);
-    session.set_details(visit::take(DETAILS_KEY).unwrap_or(url.workbench));
-    effect(move |_| visit::save(DETAILS_KEY, &session.details.get()));
-    api::install(session);
+    shell::start_session(&url);
+    let mode = use_view_mode();
+    mode.set_details(visit::take(DETAILS_KEY).unwrap_or(url.workbench));
+    effect(move |_| visit::save(DETAILS_KEY, &mode.shows_details()));
+    api::install();
+    let loader = Loader::new();
     let fetch = move || -> PaneFuture {
         let (slug, url) = (slug.clone(), url.clone());
         Box::pin(async move {
-            let prepared = prepare(session, &slug).await?;
-            let pane: LazyPane = Rc::new(move || untrack(|| render(session, &prepared, &url)));
+            let prepared = loader.prepare(&slug).await?;
+            let pane: LazyPane = Rc::new(move || untrack(|| render(&prepared, &url)));
             Ok(pane)
         })
     };
@@ -59,22 +65,45 @@ pub struct Prepared {
     restored: RefCell<Option<SavedRun>>,
 }
 
-/// Downloads a protocol, its playground and the code that draws its figures and, after a reload, replays the previous
-/// run. Fails with a message for the user.
-pub async fn prepare(session: Session, slug: &str) -> Result<Prepared, String> {
-    session.fetch_protocols(slug).await.map_err(|SessionError(message)| message)?;
-    let info = catalog::describe(slug).map_err(|error| error.to_string())?;
-    let playground = lesson::read("sandbox", slug).await?;
-    lesson::fetch_code(&playground, LessonPart::Steps).await?;
-    if let Some(kind) = info.figure {
-        faultline_scene::fetch_figure(kind).await.map_err(|error| error.to_string())?;
+/// The asynchronous part of opening a sandbox.
+#[derive(Clone, Copy)]
+pub struct Loader {
+    navigator: Navigator,
+    playback: Playback,
+    editor: RunEditor,
+    startup: Startup,
+}
+
+impl Loader {
+    pub fn new() -> Loader {
+        Loader {
+            navigator: use_navigator(),
+            playback: use_playback(),
+            editor: use_editor(),
+            startup: use_startup(),
+        }
     }
-    Ok(Prepared { info, playground, restored: RefCell::new(saved_run::restore(session).await) })
+
+    /// Downloads a protocol, its playground and the code that draws its figures and, after a reload, replays the previous
+    /// run. Fails with a message for the user.
+    pub async fn prepare(self, slug: &str) -> Result<Prepared, String> {
+        self.startup.fetch_protocols(slug).await?;
+        let info = catalog::describe(slug).map_err(|error| error.to_string())?;
+        let playground = lesson::read("sandbox", slug).await?;
+        lesson::fetch_code(&playground, LessonPart::Steps).await?;
+        if let Some(kind) = info.figure {
+            faultline_scene::fetch_figure(kind).await.map_err(|error| error.to_string())?;
+        }
+        let restored = saved_run::restore(self.navigator, self.playback, self.editor).await;
+        Ok(Prepared { info, playground, restored: RefCell::new(restored) })
+    }
 }
 
 /// A copyable handle to a running sandbox. It keeps the player's lesson fitted to the run on the stage.
 #[derive(Clone, Copy)]
 pub struct Sandbox {
+    run: CurrentRun,
+    playback: Playback,
     player: LessonPlayer,
     exchange: Exchange,
     authored: StoredValue<Lesson>,
@@ -85,23 +114,26 @@ pub struct Sandbox {
 impl Sandbox {
     /// Continues with the run from before a reload, or opens the one in the URL, or else starts the playground. The
     /// run is paused.
-    pub fn start(session: Session, store: ProgressStore, prepared: &Prepared, url: &PageUrl) -> Sandbox {
+    pub fn start(store: ProgressStore, prepared: &Prepared, url: &PageUrl) -> Sandbox {
+        let (run, playback, startup) = (use_run(), use_playback(), use_startup());
         let (authored, restored) = (&prepared.playground, prepared.restored.take());
         let defaults = match url.workbench {
             true => sandbox::default_scenario(&prepared.info),
             false => authored.scenario(&Settings::default()),
         };
         if visit::start() == Start::Fresh {
-            session.ignore_linked_run();
+            startup.ignore_linked_run();
         }
         let is_own = restored.is_some()
-            || session.load_initial(defaults.clone()).unwrap_or_else(|SessionError(message)| {
-                session.notify(Severity::Warning, message);
+            || startup.load(defaults.clone()).unwrap_or_else(|SessionError(message)| {
+                notify(Severity::Warning, message);
                 false
             });
-        let (scenario, cursor) = (session.scenario().unwrap_or_else(|| defaults.clone()), session.cursor());
-        let player = LessonPlayer::attached(session, store, sandbox::adapt(authored, &scenario));
+        let (scenario, cursor) = (run.scenario().unwrap_or_else(|| defaults.clone()), run.cursor());
+        let player = LessonPlayer::attached(store, sandbox::adapt(authored, &scenario));
         let this = Sandbox {
+            run,
+            playback,
             player,
             exchange: use_exchange(),
             authored: StoredValue::new(authored.clone()),
@@ -111,15 +143,15 @@ impl Sandbox {
             player.adopt(None);
         } else {
             player.enter_at(cursor);
-            session.playing.set(false);
+            playback.set_playing(false);
         }
-        saved_run::keep(session, restored);
+        saved_run::keep(restored);
         this.exchange.ready(move || this.adopt());
         // The API and the Checks pane replace the run without going through the exchange.
         effect(move |_| {
-            session.events_revision();
-            untrack(|| match session.scenario().filter(|scenario| !player.lesson().is_run_of(0, scenario)) {
-                Some(scenario) if session.len() == 0 => _ = this.restart(&scenario),
+            run.events_revision();
+            untrack(|| match run.scenario().filter(|scenario| !player.lesson().is_run_of(0, scenario)) {
+                Some(scenario) if run.len() == 0 => _ = this.restart(&scenario),
                 Some(_) => this.adopt(),
                 None => {}
             });
@@ -129,7 +161,7 @@ impl Sandbox {
 
     /// Takes over the run on the stage.
     fn adopt(self) {
-        let Some(scenario) = untrack(|| self.player.session().scenario()) else { return };
+        let Some(scenario) = untrack(|| self.run.scenario()) else { return };
         self.player.set_lesson(sandbox::adapt(&self.authored.read_value(), &scenario));
         self.player.adopt(None);
     }
@@ -137,11 +169,10 @@ impl Sandbox {
     /// Starts a new run of `scenario`, which keeps playing if the old one was. Fails if the scenario is invalid.
     fn restart(self, scenario: &Scenario) -> Result<(), SessionError> {
         catalog::build(scenario)?;
-        let session = self.player.session();
-        let was_playing = session.playing.get_untracked();
+        let was_playing = untrack(|| self.playback.is_playing());
         self.player.set_lesson(sandbox::adapt(&self.authored.read_value(), scenario));
         self.player.send(Input::Enter);
-        session.playing.set(was_playing);
+        self.playback.set_playing(was_playing);
         Ok(())
     }
 
@@ -155,13 +186,13 @@ impl Sandbox {
 }
 
 /// Starts the sandbox and renders the page.
-fn render(session: Session, prepared: &Prepared, url: &PageUrl) -> View {
+fn render(prepared: &Prepared, url: &PageUrl) -> View {
+    let (playback, mode) = (use_playback(), use_view_mode());
     let is_new = prepared.restored.borrow().is_none();
-    let sandbox = Sandbox::start(session, ProgressStore::provide_separate(Some("sandbox")), prepared, url);
+    let sandbox = Sandbox::start(ProgressStore::provide_separate(Some("sandbox")), prepared, url);
     let names_moment = url.startup.run.is_some() || url.startup.position.is_some();
-    let prefers_reduced_motion = use_media_query("(prefers-reduced-motion: reduce)").get_untracked();
-    if is_new && !names_moment && !prefers_reduced_motion && !url.present {
-        session.play();
+    if is_new && !names_moment && !playback.reduces_motion() && !url.present {
+        playback.play();
     }
     let info = StoredValue::new(prepared.info.clone());
     let heading = Heading {
@@ -174,7 +205,7 @@ fn render(session: Session, prepared: &Prepared, url: &PageUrl) -> View {
         Memo::new(move |_| sandbox.player.with(|it| it.current_step().is_some_and(Step::has_dares)));
     let back = move |_| {
         sandbox.replace(&sandbox.authored.read_value().scenario(&Settings::default()));
-        session.play();
+        playback.play();
     };
     let more: LazyPane = Rc::new(move || {
         view! {
@@ -184,7 +215,7 @@ fn render(session: Session, prepared: &Prepared, url: &PageUrl) -> View {
                 })}
                 <a href="sandbox/">{tr!("All protocols")}</a>
             </p>
-            <Show when=move || session.details.get()><Knobs sandbox info=info.get_value()/></Show>
+            <Show when=move || mode.shows_details()><Knobs sandbox info=info.get_value()/></Show>
         }
     });
     let left = Rc::new(move || view! { <lesson::Pane player=sandbox.player more=Some(more.clone())/> });

@@ -18,8 +18,8 @@ use wasm_bindgen::JsCast;
 pub use self::examples::SPANS as EXAMPLE_SPANS;
 use crate::platform::exchange::{Exchange, ExchangeStatus, on_drop_or_paste};
 use crate::platform::page_url::PageUrl;
-use crate::session::Session;
-use crate::ui::widgets::{FileButton, LiveRegion, ThemeButton};
+use crate::session::{self, RunEditor, Selection, use_editor, use_selection};
+use crate::ui::widgets::{FileButton, ThemeButton};
 use crate::ui::*;
 use crate::workbench::checks::{Evidence, use_evidence};
 
@@ -47,7 +47,8 @@ enum Source {
 
 #[derive(Clone, Copy)]
 struct PageState {
-    session: Session,
+    editor: RunEditor,
+    selection: Selection,
     evidence: Evidence,
     exchange: Exchange,
     content: RwSignal<Content>,
@@ -66,12 +67,13 @@ struct PageState {
 /// The page for opening logs, traces and histories.
 #[component]
 pub fn TracePage(url: PageUrl) -> impl IntoView {
-    let session = Session::provide();
-    Evidence::provide(session);
+    session::provide();
+    Evidence::provide();
     let page = PageState {
-        session,
+        editor: use_editor(),
+        selection: use_selection(),
         evidence: use_evidence(),
-        exchange: Exchange::provide(&url.page, Some(session)),
+        exchange: Exchange::provide(&url.page),
         content: RwSignal::new(Content::Empty),
         source: RwSignal::new(Source::None),
         file_name: RwSignal::new(String::new()),
@@ -109,7 +111,7 @@ pub fn TracePage(url: PageUrl) -> impl IntoView {
                     Content::Error(message, conflict) => error_view(page, &message, conflict),
                     Content::Log(summary, run) => log::view(page, summary, run),
                     Content::Traces(traces) => spans::view(traces),
-                    Content::History(result) => history::view(page, &result),
+                    Content::History(result) => history::view(&result),
                 }}
             </main>
             <LiveRegion/>

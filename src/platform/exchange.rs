@@ -34,7 +34,10 @@ pub use share::Share;
 pub use status::{ExchangeStatusBar, on_drop_or_paste};
 
 use crate::platform::page_url::PageKind;
-use crate::session::Session;
+use crate::session::{
+    CurrentLesson, CurrentRun, Playback, RunEditor, Startup, use_current_lesson, use_editor, use_playback,
+    use_startup,
+};
 use crate::ui::*;
 
 /// The contents of the status bar.
@@ -77,11 +80,21 @@ pub(crate) enum RecordingRequest {
 /// A callback that runs after the current run has been replaced.
 type OnRunReplaced = Rc<dyn Fn()>;
 
+/// The handles for exporting and replacing a page's run.
+#[derive(Clone, Copy)]
+struct Host {
+    run: CurrentRun,
+    playback: Playback,
+    editor: RunEditor,
+    startup: Startup,
+    lesson: CurrentLesson,
+}
+
 /// A handle to the page's import and export state.
 #[derive(Clone, Copy)]
 pub struct Exchange {
-    /// The page's session. Without one, opened runs are handed off to another page.
-    pub session: Option<Session>,
+    /// The page's run. Without one, opened runs are handed off to another page.
+    host: Option<Host>,
     page: StoredValue<PageKind>,
     /// The contents of the status bar.
     pub status: RwSignal<ExchangeStatus>,
@@ -113,10 +126,16 @@ pub fn use_exchange() -> Exchange {
 }
 
 impl Exchange {
-    /// Creates the page's exchange and provides it as context.
-    pub fn provide(page: &PageKind, session: Option<Session>) -> Exchange {
+    /// Creates the page's exchange and provides it as context. The page's session, if it has one, must come first.
+    pub fn provide(page: &PageKind) -> Exchange {
         let exchange = Exchange {
-            session,
+            host: use_context().map(|run| Host {
+                run,
+                playback: use_playback(),
+                editor: use_editor(),
+                startup: use_startup(),
+                lesson: use_current_lesson(),
+            }),
             page: StoredValue::new(page.clone()),
             status: RwSignal::new(ExchangeStatus::Idle),
             recording: RwSignal::new(None),
@@ -148,9 +167,7 @@ impl Exchange {
 
     /// Shows a message in the status bar and announces it to screen readers.
     fn show_message(self, warning: bool, text: String, can_go_back: bool) {
-        if let Some(session) = self.session {
-            session.announce(text.clone());
-        }
+        announce(text.clone());
         self.status.set(ExchangeStatus::Message { warning, text, can_go_back });
     }
 
@@ -178,9 +195,9 @@ impl Exchange {
 
     /// Replaces the current run, keeping it as the previous one.
     fn replace_run(self, timeline: Timeline, screen: Option<Screen>) {
-        let Some(session) = self.session else { return };
-        self.screens.set_value((screen, untrack(|| session.lesson_screen())));
-        self.previous.set_value(session.swap(timeline));
+        let Some(host) = self.host else { return };
+        self.screens.set_value((screen, untrack(|| host.lesson.screen())));
+        self.previous.set_value(host.editor.open(timeline));
         if let Some(callback) = self.on_run_replaced.get_value() {
             callback();
         }

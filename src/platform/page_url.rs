@@ -6,11 +6,14 @@ use faultline_chunk::chunk;
 use faultline_course::Arrangement;
 use faultline_model::Time;
 use faultline_player::runner::Screen;
-use faultline_sim::{Run, link};
+use faultline_sim::{Run, Timeline, link};
 
 use crate::platform::location::{page_id, percent_decode, raw_parameter};
 use crate::platform::{lab, language};
-use crate::session::{Feature, Restrictions, RunPosition, Session, Severity, Speed, StartupOptions};
+use crate::session::{
+    CurrentLesson, CurrentRun, Feature, Restrictions, RunPosition, Speed, StartupOptions, use_playback,
+    use_startup, use_view_mode,
+};
 use crate::ui::*;
 
 /// The kind of page, read from the document's `data-page` attribute.
@@ -291,44 +294,51 @@ impl PageUrl {
         Ok(())
     }
 
-    /// Applies the URL's settings to `session` and displays any warnings.
-    pub fn apply_to(&self, session: Session) {
-        session.set_startup_options(self.startup.clone());
-        session.restrictions.set_value(self.restrictions.clone());
+    /// Applies the URL's settings to the page's session and displays any warnings.
+    pub fn apply(&self) {
+        let (playback, startup, mode) = (use_playback(), use_startup(), use_view_mode());
+        startup.set_options(self.startup.clone());
+        provide_context(self.restrictions.clone());
         let can_present = matches!(
             self.page,
             PageKind::Lesson(_) | PageKind::Puzzle(_) | PageKind::CustomLesson | PageKind::Sandbox(_)
         );
-        session.presenting.set(self.present && can_present);
+        mode.set_presenting(self.present && can_present);
         if let Some(speed) = self.speed {
-            session.speed.set(speed);
+            playback.set_speed(speed);
         }
         if let Some(layout) = &self.layout {
-            session.layout.set(Some(layout.clone()));
+            mode.set_arrangement(Some(layout.clone()));
         }
         // Combine the warnings into one notice so that they all stay visible.
         if !self.warnings.is_empty() {
-            session.notify(Severity::Warning, self.warnings.join(" "));
+            notify(Severity::Warning, self.warnings.join(" "));
         }
     }
 }
 
+/// Returns the run in serializable form, unless it's too long to be opened from a link or a file.
+pub fn shareable_run(run: CurrentRun) -> Option<Run> {
+    run.with_timeline(Timeline::to_run)
+        .filter(|run| run.length <= Run::MAX_EVENTS && run.interventions.len() <= Run::MAX_INTERVENTIONS)
+}
+
 /// Returns this page's URL with the whole run in its fragment, unless the run is too long for that.
-pub fn share_link(session: Session) -> String {
-    let (page, run) = (page_link(session), session.shareable_run().map(|run| link::encode(&run)));
+pub fn share_link(run: CurrentRun, lesson: CurrentLesson) -> String {
+    let (page, run) = (page_link(lesson), shareable_run(run).as_ref().map(link::encode));
     run.map_or_else(|| page.clone(), |run| format!("{page}#s={run}"))
 }
 
 /// Returns the URL of this page and its current step.
 ///
 /// An offline handout links to the site it came from, since the recipient won't have the local file.
-pub fn page_link(session: Session) -> String {
+pub fn page_link(lesson: CurrentLesson) -> String {
     let base = document().base_uri().ok().flatten().unwrap_or_default();
     let mut page = format!("{base}{}/", page_id().replacen(':', "/", 1));
     if let Some(lesson_url) = raw_parameter("lesson") {
         page.push_str(&format!("?lesson={lesson_url}"));
     }
-    if let Some(screen) = session.lesson_screen() {
+    if let Some(screen) = lesson.screen() {
         let separator = if page.contains('?') { '&' } else { '?' };
         page.push_str(&format!("{separator}step={}", screen.to_parameter()));
     }

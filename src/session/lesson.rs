@@ -1,41 +1,38 @@
-//! The stage configuration and status that a lesson publishes to the session.
+//! The status that a lesson publishes to the rest of the page.
 
-use faultline_course::{Labels, Verb};
+use std::rc::Rc;
+
 use faultline_player::runner::Screen;
 use serde::Serialize;
 
-/// A lesson's configuration of the stage. The default allows every fault.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct StageConfig {
-    /// The available faults. `None` allows all of them.
-    pub palette: Option<Vec<Verb>>,
-    /// Whether nodes, messages and links have their full menus even while the workbench is closed.
-    pub has_menus: bool,
-    /// Whether a tap on a machine inspects it, so that only a long press or a right-click opens its menu.
-    pub inspects: bool,
-    /// The reason why the run can't be changed at the moment, if it can't.
-    pub refusal: Option<&'static str>,
-    /// The labels that replace the protocol's own terms while the workbench is closed.
-    pub labels: Labels,
-    /// Whether time is paused between the learner's moves.
-    pub pauses_time: bool,
-    /// Whether the space-time diagram is shown even while the workbench is closed.
-    pub show_diagram: bool,
-    /// Whether the operation-ordering exercise replaces the stage.
-    pub show_ordering: bool,
-    /// Whether that exercise displays its solution.
-    pub solves_ordering: bool,
+use crate::ui::*;
+
+/// The learner's place in the page's lesson, for the header, links and the API.
+#[derive(Clone, Copy)]
+pub struct CurrentLesson {
+    status: RwSignal<Option<Rc<LessonStatus>>>,
 }
 
-impl StageConfig {
-    /// Returns `true` if the fault is available.
-    pub fn allows(&self, verb: Verb) -> bool {
-        self.palette.as_ref().is_none_or(|palette| palette.contains(&verb))
+pub fn use_current_lesson() -> CurrentLesson {
+    expect_context()
+}
+
+impl CurrentLesson {
+    pub(super) fn new() -> CurrentLesson {
+        CurrentLesson { status: RwSignal::new(None) }
     }
 
-    /// Returns this configuration with all faults disabled.
-    pub fn read_only(self) -> StageConfig {
-        StageConfig { palette: Some(vec![]), has_menus: false, ..self }
+    /// Returns the learner's status, or `None` on a page without a lesson.
+    pub fn status(self) -> Option<Rc<LessonStatus>> {
+        self.status.get()
+    }
+
+    pub fn set_status(self, status: LessonStatus) {
+        self.status.set_if_changed(Some(Rc::new(status)));
+    }
+
+    pub fn screen(self) -> Option<Screen> {
+        self.status()?.screen
     }
 }
 
@@ -96,11 +93,4 @@ pub struct GoalStatus {
     pub text: String,
     /// Whether the goal has been met.
     pub met: bool,
-}
-
-/// A direction to move through a lesson's steps.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StepDirection {
-    Next,
-    Previous,
 }

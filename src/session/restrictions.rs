@@ -1,5 +1,7 @@
 //! URL options that hide or lock features, typically in an embedded lesson.
 
+use crate::ui::use_context;
+
 /// A feature that can be hidden or locked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {
@@ -37,6 +39,11 @@ impl Feature {
 pub struct Restrictions {
     pub hidden: Vec<Feature>,
     pub locked: Vec<Feature>,
+}
+
+/// Returns the page's restrictions, which never change.
+pub fn use_restrictions() -> Restrictions {
+    use_context().unwrap_or_default()
 }
 
 impl Restrictions {

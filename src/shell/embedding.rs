@@ -9,8 +9,9 @@ use super::sheets::copy_to_clipboard;
 use super::snippet::{Snippet, SnippetFormat};
 use crate::platform::exchange::HandoutControls;
 use crate::platform::page_url::Theme;
+use crate::platform::page_url::shareable_run;
 use crate::platform::{lab, language};
-use crate::session::{Feature, use_session};
+use crate::session::{Feature, use_current_lesson, use_playback, use_run};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
 
@@ -35,19 +36,20 @@ const PERMISSIONS: [(Feature, &str); 4] = [
 /// The contents of the Embed sheet.
 #[component]
 pub fn Embedding(heading: Heading) -> impl IntoView {
-    let session = use_session();
-    session.pause();
+    let (run, playback, current_lesson) = (use_run(), use_playback(), use_current_lesson());
+    playback.pause();
     let slug = heading.embed.unwrap_or_default();
     let is_sandbox = slug.starts_with("free/");
-    let run = untrack(|| session.shareable_run()).map(|run| link::encode(&run));
-    let step = session.lesson.with_untracked(|lesson| lesson.as_ref().map_or(1, |lesson| lesson.step));
-    let has_progress = untrack(|| session.cursor() > 0 || !session.intervention_events().is_empty());
+    let encoded = untrack(|| shareable_run(run)).map(|run| link::encode(&run));
+    let step = untrack(|| current_lesson.status().map_or(1, |lesson| lesson.step));
+    let has_progress =
+        untrack(|| run.cursor() > 0 || run.with_timeline(|it| !it.interventions().is_empty()) == Some(true));
     // In a sandbox, the user most likely wants to embed the run they just made.
     // Only the run contains the code of a code lab embed.
     let needs_run = slug == lab::EMBED_SLUG;
     let start =
         RwSignal::new(if needs_run || is_sandbox && has_progress { Start::Run } else { Start::Beginning });
-    let screen = untrack(|| session.lesson_screen());
+    let screen = untrack(|| current_lesson.screen());
     let format = RwSignal::new(SnippetFormat::Html);
     let lesson_slug = slug.clone();
     let defaults = Snippet {
@@ -64,7 +66,7 @@ pub fn Embedding(heading: Heading) -> impl IntoView {
         match start.get() {
             Start::Beginning => {}
             Start::Step(step) => snippet.step = Some(Screen::Step(step.saturating_sub(1) as usize)),
-            Start::Run => (snippet.step, snippet.run) = (screen, run.clone()),
+            Start::Run => (snippet.step, snippet.run) = (screen, encoded.clone()),
         }
         snippet
     });
@@ -108,7 +110,6 @@ fn toggle_chip(
 /// The embed code, with a format selector and a Copy button.
 #[component]
 fn EmbedCode(snippet: Memo<Snippet>, format: RwSignal<SnippetFormat>) -> impl IntoView {
-    let session = use_session();
     let text = Memo::new(move |_| snippet.get().render(format.get()));
     let copied = RwSignal::new(None::<bool>);
     effect(move |_| {
@@ -116,7 +117,7 @@ fn EmbedCode(snippet: Memo<Snippet>, format: RwSignal<SnippetFormat>) -> impl In
         copied.set(None);
     });
     request_animation_frame(|| _ = focus_on("#embed-copy"));
-    let copy_text = move |_| copy_to_clipboard(session, text.get_untracked(), "#embed-text", copied);
+    let copy_text = move |_| copy_to_clipboard(text.get_untracked(), "#embed-text", copied);
     let copy_label = move || match copied.get() {
         None => tr!("Copy"),
         Some(true) => tr!("Copied"),

@@ -1,13 +1,19 @@
 //! Keyboard shortcuts. They are disabled while the user is typing, and never override keys that the
 //! focused control handles.
 
+use faultline_player::player::Input;
 use leptos::ev::{KeyboardEvent, keydown};
 use wasm_bindgen::JsCast;
 
-use crate::session::{Feature, Session, StepDirection, Target, use_session};
+use crate::session::{
+    Controller, CurrentLesson, CurrentRun, Feature, Navigator, Playback, RunEditor, Selection, StageSetup,
+    StepDirection, Target, ViewMode, use_controller, use_current_lesson, use_editor, use_navigator,
+    use_playback, use_restrictions, use_run, use_selection, use_stage_setup, use_view_mode,
+};
 use crate::stage::faults::{keep_focus_on_stage, parse_target_id, shortcut_action};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
+use crate::workbench::{Panes, use_panes};
 
 /// The shortcuts and their untranslated descriptions, for the help dialog.
 pub const SHORTCUTS: [(&[&str], &str); 18] = [
@@ -33,13 +39,25 @@ pub const SHORTCUTS: [(&[&str], &str); 18] = [
 
 /// Handles shortcuts for the lifetime of the page. `show_help` opens the help dialog.
 pub fn listen(show_help: impl Fn() + 'static) {
-    let session = use_session();
+    let shortcuts = Shortcuts {
+        run: use_run(),
+        navigator: use_navigator(),
+        playback: use_playback(),
+        editor: use_editor(),
+        selection: use_selection(),
+        mode: use_view_mode(),
+        controller: use_controller(),
+        setup: use_stage_setup(),
+        lesson: use_current_lesson(),
+        panes: use_panes(),
+        has_details: !use_restrictions().disables(Feature::Details),
+    };
     on_window(keydown, move |event: KeyboardEvent| {
         if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
         let focus = focus_kind(&event);
-        if handle_key(session, &event, focus, &show_help) {
+        if shortcuts.handle_key(&event, focus, &show_help) {
             event.prevent_default();
         }
     });
@@ -108,53 +126,85 @@ fn focus_kind(event: &KeyboardEvent) -> FocusKind {
     }
 }
 
-/// Runs the shortcut for a key press. Returns `true` if the key was handled.
-fn handle_key(session: Session, event: &KeyboardEvent, focus: FocusKind, show_help: &impl Fn()) -> bool {
-    if focus == FocusKind::TextInput {
-        return false;
-    }
-    let key = event.key();
-    let arrows_available = focus != FocusKind::Navigable;
-    match key.as_str() {
-        " " if focus == FocusKind::Other => session.toggle(),
-        "Enter" if focus == FocusKind::Other => click_main_button(),
-        "ArrowLeft" if arrows_available && event.shift_key() => session.navigate(StepDirection::Previous),
-        "ArrowRight" if arrows_available && event.shift_key() => session.navigate(StepDirection::Next),
-        "ArrowLeft" if arrows_available => {
-            session.pause();
-            session.step_back();
+/// The parts of the page that the shortcuts operate.
+struct Shortcuts {
+    run: CurrentRun,
+    navigator: Navigator,
+    playback: Playback,
+    editor: RunEditor,
+    selection: Selection,
+    mode: ViewMode,
+    controller: Controller,
+    setup: StageSetup,
+    lesson: CurrentLesson,
+    panes: Panes,
+    has_details: bool,
+}
+
+impl Shortcuts {
+    /// Runs the shortcut for a key press. Returns `true` if the key was handled.
+    fn handle_key(&self, event: &KeyboardEvent, focus: FocusKind, show_help: &impl Fn()) -> bool {
+        if focus == FocusKind::TextInput {
+            return false;
         }
-        "ArrowRight" if arrows_available => {
-            session.pause();
-            session.step();
-        }
-        "w" | "W"
-            if session.lesson.with_untracked(Option::is_some)
-                && !session
-                    .restrictions
-                    .with_value(|restrictions| restrictions.disables(Feature::Details)) =>
-        {
-            session.set_details(!session.details.get_untracked());
-        }
-        "Home" if arrows_available => session.seek_to_start(),
-        "End" if arrows_available => session.seek_to_end(),
-        "?" => show_help(),
-        "f" | "F" => session.fork(),
-        "b" | "B" => {
-            if untrack(|| session.branches().len()) > 1 {
-                session.branches_collapsed.set(false);
-                request_animation_frame(|| {
-                    focus_on(".branches [aria-current]");
-                });
-            } else {
-                session.announce(tr!("There is only one branch. Press F to create another."));
+        let key = event.key();
+        let arrows_available = focus != FocusKind::Navigable;
+        match key.as_str() {
+            " " if focus == FocusKind::Other => self.playback.toggle(),
+            "Enter" if focus == FocusKind::Other => click_main_button(),
+            "ArrowLeft" if arrows_available && event.shift_key() => _ = self.controller.send(Input::Back),
+            "ArrowRight" if arrows_available && event.shift_key() => _ = self.controller.send(Input::Next),
+            "ArrowLeft" if arrows_available => {
+                self.playback.pause();
+                self.navigator.step_back();
             }
+            "ArrowRight" if arrows_available => {
+                self.playback.pause();
+                self.navigator.step();
+            }
+            "w" | "W" if self.lesson.status().is_some() && self.has_details => {
+                self.mode.set_details(!self.mode.shows_details());
+            }
+            "Home" if arrows_available => self.navigator.seek_to_start(),
+            "End" if arrows_available => self.navigator.seek_to_end(),
+            "?" => show_help(),
+            "f" | "F" => self.editor.fork(),
+            "b" | "B" => {
+                if self.run.branches().len() > 1 {
+                    self.panes.branches_collapsed.set(false);
+                    request_animation_frame(|| {
+                        focus_on(".branches [aria-current]");
+                    });
+                } else {
+                    announce(tr!("There is only one branch. Press F to create another."));
+                }
+            }
+            "d" | "D" => return self.inject_fault("D"),
+            "c" | "C" => return self.inject_fault("C"),
+            _ => return false,
         }
-        "d" | "D" => return inject_fault(session, "D"),
-        "c" | "C" => return inject_fault(session, "C"),
-        _ => return false,
+        true
     }
-    true
+
+    /// Drops, crashes or restarts the focused, hovered or selected item, in that order of preference.
+    fn inject_fault(&self, key: &str) -> bool {
+        let (view, config) = (self.run.view(), self.setup.config());
+        let targets = [focused_target(), self.selection.highlighted(), self.selection.selected()];
+        match targets.iter().flatten().find_map(|target| shortcut_action(&view, &config, target, key)) {
+            Some(action) => {
+                let had_stage_focus = focused_target().is_some();
+                self.editor.act_or_warn(action);
+                if had_stage_focus {
+                    keep_focus_on_stage(self.run);
+                }
+            }
+            None => announce(match key {
+                "D" => tr!("Select a message first."),
+                _ => tr!("Select a node first."),
+            }),
+        }
+        true
+    }
 }
 
 /// Clicks the lesson's main button, if there is one.
@@ -165,34 +215,6 @@ fn click_main_button() {
     if let Some(button) = button {
         button.click();
     }
-}
-
-/// Drops, crashes or restarts the focused, hovered or selected item, in that order of preference.
-fn inject_fault(session: Session, key: &str) -> bool {
-    let action = session.snapshot().with_untracked(|snapshot| {
-        session.config.with_untracked(|config| {
-            let action_for = |target: &Option<Target>| {
-                target.as_ref().and_then(|target| shortcut_action(&snapshot.view, config, target, key))
-            };
-            action_for(&focused_target())
-                .or_else(|| session.highlighted.with_untracked(action_for))
-                .or_else(|| session.selected.with_untracked(action_for))
-        })
-    });
-    match action {
-        Some(action) => {
-            let had_stage_focus = focused_target().is_some();
-            session.act_or_warn(action);
-            if had_stage_focus {
-                keep_focus_on_stage(session);
-            }
-        }
-        None => session.announce(match key {
-            "D" => tr!("Select a message first."),
-            _ => tr!("Select a node first."),
-        }),
-    }
-    true
 }
 
 /// Returns the stage element that has keyboard focus. It takes priority over the hovered element, since

@@ -4,12 +4,13 @@ use std::rc::Rc;
 
 use faultline_catalog as catalog;
 use faultline_chunk::chunk;
+use faultline_player::player::Input;
 
 use super::Heading;
 use super::sheets::Sheet;
 use crate::platform::language::translate_in_context;
 use crate::platform::location::collection;
-use crate::session::{StepDirection, use_session};
+use crate::session::{use_controller, use_current_lesson, use_view_mode};
 use crate::ui::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
 use crate::ui::*;
 
@@ -25,16 +26,16 @@ fn remember_details(is_open: bool) {
 
 /// Renders the button that opens and closes the workbench. `on_toggle` receives the new state.
 pub fn details_button(on_toggle: fn(bool)) -> View {
-    let session = use_session();
+    let mode = use_view_mode();
     let toggle = move |_| {
-        let is_open = !session.details.get_untracked();
-        session.set_details(is_open);
+        let is_open = !untrack(|| mode.shows_details());
+        mode.set_details(is_open);
         on_toggle(is_open);
     };
     view! {
         <button
             type="button" class="btn quiet details" aria-label=tr!("Details") title=tr!("Show or hide the workbench (W)")
-            aria-pressed=move || session.details.get().to_string() on:click=toggle
+            aria-pressed=move || mode.shows_details().to_string() on:click=toggle
         >
             {Icon::Sliders.view()}<span class="word">{tr!("Details")}</span>
         </button>
@@ -51,12 +52,11 @@ pub fn details_were_open() -> bool {
 
 #[component]
 pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
-    let session = use_session();
+    let (controller, current_lesson) = (use_controller(), use_current_lesson());
     let title = move || heading.with(|heading| heading.title.clone());
-    let hook = move || session.lesson.with(|lesson| lesson.as_ref().map(|lesson| lesson.hook.clone()));
-    let progress = Memo::new(move |_| {
-        session.lesson.with(|lesson| lesson.as_ref().map_or((1, 1), |lesson| (lesson.step, lesson.steps)))
-    });
+    let hook = move || current_lesson.status().map(|lesson| lesson.hook.clone());
+    let progress =
+        Memo::new(move |_| current_lesson.status().map_or((1, 1), |lesson| (lesson.step, lesson.steps)));
     let (index, index_label) = match collection() {
         Some("puzzles") => ("puzzles/", tr!("All puzzles")),
         Some(_) => ("incidents/", tr!("All incidents")),
@@ -73,7 +73,7 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
             <div class="step-nav">
                 <button
                     type="button" class="btn quiet" aria-label=tr!("Previous step") title=tr!("Previous step")
-                    disabled=move || progress.get().0 == 1 on:click=move |_| session.navigate(StepDirection::Previous)
+                    disabled=move || progress.get().0 == 1 on:click=move |_| _ = controller.send(Input::Back)
                 >
                     {Icon::Back.view()}
                 </button>
@@ -116,7 +116,7 @@ chunk! {
 }
 
 fn menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal<bool>) -> View {
-    let (theme, session) = (use_theme(), use_session());
+    let (mode, theme) = (use_view_mode(), use_theme());
     let close = move |restore_focus: bool| {
         open.set(false);
         if restore_focus {
@@ -150,7 +150,7 @@ fn menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal
             {heading.with_untracked(|heading| heading.embed.is_some())
                 .then(|| item(tr!("Embed"), Icon::Embed, Callback::new(move |()| show(Sheet::Embed))))}
             {sandbox_link()}
-            {item(tr!("Present"), Icon::Present, Callback::new(move |()| session.presenting.set(true)))}
+            {item(tr!("Present"), Icon::Present, Callback::new(move |()| mode.set_presenting(true)))}
             {item(tr!("Theme"), untrack(|| theme.icon()), Callback::new(move |()| theme.cycle()))}
             {item(translate_in_context(msg!("keyboard|Keys")), Icon::Help, Callback::new(move |()| show(Sheet::Keys)))}
         </MenuBox>

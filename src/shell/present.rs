@@ -1,7 +1,7 @@
 //! The parts of presentation mode that lessons and sandboxes share: the bar at the top, full screen, the QR code
 //! and text that fits its pane.
 //!
-//! A page presents while [`Session::presenting`] is set. `style/present.css` then magnifies the whole app by the
+//! A page presents while its `ViewMode` says so. `style/present.css` then magnifies the whole app by the
 //! factor set here, so the stage is laid out for a small screen and its labels grow along with the text.
 
 mod fit;
@@ -20,7 +20,7 @@ use wasm_bindgen_futures::JsFuture;
 pub use self::fit::fit_text;
 pub use self::qr::{QrCode, audience_link};
 use crate::platform::page_url::Theme;
-use crate::session::{Session, StepDirection, use_session};
+use crate::session::{CurrentLesson, StepDirection, use_current_lesson, use_view_mode};
 use crate::shell::keys;
 use crate::ui::widgets::{Icon, LazyPane, lazy, use_theme};
 use crate::ui::*;
@@ -38,20 +38,19 @@ pub fn bar(title: Signal<String>) -> View {
 
 #[component]
 fn Bar(title: Signal<String>) -> impl IntoView {
-    let session = use_session();
+    let (mode, current_lesson) = (use_view_mode(), use_current_lesson());
     let is_framed = window().parent().ok().flatten().is_some_and(|parent| parent != window());
     let shows_code = RwSignal::new(false);
-    session.set_details(false);
+    mode.set_details(false);
     use_light_theme();
     magnify();
-    listen(session, shows_code, is_framed);
+    listen(shows_code, is_framed);
     if !is_framed {
-        effect(move |_| write_url(session, true));
+        effect(move |_| write_url(current_lesson, true));
         enter_full_screen();
     }
     let progress = move || {
-        let (step, steps) =
-            session.lesson.with(|it| it.as_ref().map(|lesson| (lesson.step, lesson.steps)))?;
+        let (step, steps) = current_lesson.status().map(|lesson| (lesson.step, lesson.steps))?;
         Some(view! {
             <div
                 class="steps" role="progressbar" aria-label=tr!("Step {step} of {total}", total = steps)
@@ -71,14 +70,14 @@ fn Bar(title: Signal<String>) -> impl IntoView {
             </button>
             <button
                 type="button" class="btn square quiet" aria-label=tr!("Stop presenting") title=tr!("Stop presenting")
-                on:click=move |_| stop(session)
+                on:click=move |_| stop(current_lesson)
             >
                 {Icon::Close.view()}
             </button>
         }
     });
-    let is_step = move || matches!(session.lesson_screen(), Some(Screen::Step(_)));
-    let link = Memo::new(move |_| audience_link(session));
+    let is_step = move || matches!(current_lesson.screen(), Some(Screen::Step(_)));
+    let link = Memo::new(move |_| audience_link(current_lesson));
     view! {
         <header class="top present-bar" class:narrow=is_step>
             <p class="top-title"><b>{move || title.get()}</b></p>
@@ -102,7 +101,8 @@ fn Bar(title: Signal<String>) -> impl IntoView {
 }
 
 /// Handles the keys that every presentation has. Listening on the body puts it ahead of the page keys.
-fn listen(session: Session, shows_code: RwSignal<bool>, is_framed: bool) {
+fn listen(shows_code: RwSignal<bool>, is_framed: bool) {
+    let current_lesson = use_current_lesson();
     let wants_full_screen = StoredValue::new(!is_framed && document().fullscreen_element().is_none());
     let Some(body) = document().body() else { return };
     on_element(&body, keydown, move |event: KeyboardEvent| {
@@ -115,7 +115,7 @@ fn listen(session: Session, shows_code: RwSignal<bool>, is_framed: bool) {
             // The start button of many remotes sends F5, which would reload the page.
             "F5" if !is_framed => enter_full_screen(),
             "f" | "F" if !is_framed => toggle_full_screen(),
-            "Escape" if !is_framed && document().fullscreen_element().is_none() => stop(session),
+            "Escape" if !is_framed && document().fullscreen_element().is_none() => stop(current_lesson),
             // The workbench doesn't fit.
             "w" | "W" => {}
             // A page that was opened from a link can go full screen only in response to a key.
@@ -150,25 +150,25 @@ fn magnify() {
 }
 
 /// Records the mode and the step in the page's URL, so that reloading the page returns to them. Reactive.
-fn write_url(session: Session, is_presenting: bool) -> Option<()> {
+fn write_url(current_lesson: CurrentLesson, is_presenting: bool) -> Option<()> {
     let location = window().location();
     let (path, query) = (location.pathname().ok()?, location.search().ok()?);
     let is_kept = |pair: &&str| !matches!(pair.split('=').next(), Some("" | "present" | "step"));
     let mut pairs: Vec<String> =
         query.trim_start_matches('?').split('&').filter(is_kept).map(String::from).collect();
     pairs.extend(is_presenting.then(|| "present=1".to_owned()));
-    pairs.extend(session.lesson_screen().map(|screen| format!("step={}", screen.to_parameter())));
+    pairs.extend(current_lesson.screen().map(|screen| format!("step={}", screen.to_parameter())));
     let separator = if pairs.is_empty() { "" } else { "?" };
     let url = format!("{path}{separator}{}{}", pairs.join("&"), location.hash().ok()?);
     window().history().ok()?.replace_state_with_url(&JsValue::NULL, "", Some(&url)).ok()
 }
 
 /// Leaves presentation mode. The page is reloaded at the same step, which brings back the learner's own answers.
-fn stop(session: Session) {
+fn stop(current_lesson: CurrentLesson) {
     if document().fullscreen_element().is_some() {
         document().exit_fullscreen();
     }
-    untrack(|| write_url(session, false));
+    untrack(|| write_url(current_lesson, false));
     let _ = window().location().reload();
 }
 

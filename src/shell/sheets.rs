@@ -12,7 +12,7 @@ use crate::platform::exchange::Share;
 use crate::platform::lab::needs_consent;
 use crate::platform::language::translate_in_context;
 use crate::platform::page_url::share_link;
-use crate::session::{Session, use_session};
+use crate::session::{use_current_lesson, use_run};
 use crate::shell::keys::SHORTCUTS;
 use crate::ui::widgets::{Icon, LazyPane, focus_on, is_focus_lost};
 use crate::ui::*;
@@ -70,21 +70,21 @@ fn render_sheet(sheet: Sheet, heading: Signal<Heading>, close: Callback<()>) -> 
 /// The share link, which tracks the current run and is copied as soon as the sheet opens.
 #[component]
 fn Link() -> impl IntoView {
-    let session = use_session();
+    let (run, current_lesson) = (use_run(), use_current_lesson());
     let link = Memo::new(move |_| {
-        session.revision();
-        session.lesson.track();
-        untrack(|| share_link(session))
+        run.revision();
+        current_lesson.status();
+        untrack(|| share_link(run, current_lesson))
     });
     let copied = RwSignal::new(None::<bool>);
-    let copy_link = move || copy_to_clipboard(session, link.get_untracked(), "#sheet-text", copied);
+    let copy_link = move || copy_to_clipboard(link.get_untracked(), "#sheet-text", copied);
     effect(move |_| copy_link());
     let label = move || match copied.get() {
         None => tr!("Copy"),
         Some(true) => tr!("Copied"),
         Some(false) => tr!("Select"),
     };
-    let has_code = untrack(|| session.scenario()).is_some_and(|scenario| needs_consent(&scenario));
+    let has_code = untrack(|| run.scenario()).is_some_and(|scenario| needs_consent(&scenario));
     let contents = move || match link.with(|link| link.contains("#s=")) {
         false => tr!("This run is too long to replay, so the link starts a new one."),
         true if has_code => {
@@ -106,12 +106,7 @@ fn Link() -> impl IntoView {
 /// element matching the selector `field`, which selects the text for manual copying.
 ///
 /// The browser may prompt or take a while to refuse, so focus is left alone if the user has since moved it.
-pub fn copy_to_clipboard(
-    session: Session,
-    text: String,
-    field: &'static str,
-    succeeded: RwSignal<Option<bool>>,
-) {
+pub fn copy_to_clipboard(text: String, field: &'static str, succeeded: RwSignal<Option<bool>>) {
     /// Matches a focused button that can trigger a copy.
     const FOCUSED_COPY_BUTTON: &str =
         ":is(.top [aria-expanded=true], .top .more, .sheet .btn.p, .puzzle-share .btn):focus";
@@ -122,7 +117,7 @@ pub fn copy_to_clipboard(
         succeeded.set(Some(copied));
         let can_move_focus =
             || is_focus_lost() || matches!(document().query_selector(FOCUSED_COPY_BUTTON), Ok(Some(_)));
-        session.announce(match copied {
+        announce(match copied {
             true => tr!("Copied."),
             false if can_move_focus() && focus_on(field) => tr!("Text selected. Press Ctrl+C to copy it."),
             false => tr!("Couldn't copy."),

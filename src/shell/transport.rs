@@ -1,9 +1,18 @@
 //! The compact playback controls below the stage in a lesson.
 
-use crate::session::use_session;
+use faultline_player::player::Input;
+use faultline_sim::{InFlightMessage, NodeView};
+
+use crate::session::{
+    CurrentRun, use_controller, use_current_lesson, use_navigator, use_playback, use_run, use_stage_setup,
+    use_view_mode,
+};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
 use crate::workbench::transport::Rail;
+
+/// The maximum number of events that a step skips while looking for a visible change.
+const MAX_SKIPPED_EVENTS: u32 = 600;
 
 /// The replay, play and step buttons, and the timeline.
 #[component]
@@ -12,36 +21,55 @@ pub fn CompactTransport(
     #[prop(optional)]
     always: bool,
 ) -> impl IntoView {
-    let session = use_session();
+    let (run, navigator, playback) = (use_run(), use_navigator(), use_playback());
+    let (mode, controller, setup) = (use_view_mode(), use_controller(), use_stage_setup());
+    let current_lesson = use_current_lesson();
     // Once shown, the controls stay for the rest of the step, even if its run is rewound or replaced.
     let shown = Memo::new(move |previous: Option<&(_, bool)>| {
-        let screen = session.lesson_screen();
-        let has_run = session.playing.get() || session.cursor() > session.start_cursor.get();
+        let screen = current_lesson.screen();
+        let has_run = playback.is_playing() || run.cursor() > run.start_cursor();
         // A playground that opens paused needs its Play button.
-        let is_live = session.config.with(|config| config.has_menus);
+        let is_live = setup.config().has_menus;
         (screen, always || is_live || has_run || previous == Some(&(screen, true)))
     });
-    let is_idle = move || !shown.get().1 || !always && session.config.with(|config| config.show_ordering);
-    let play_label = move || if session.playing.get() { tr!("Pause") } else { tr!("Play") };
+    let is_idle = move || !shown.get().1 || !always && setup.config().show_ordering;
+    let play_label = move || if playback.is_playing() { tr!("Pause") } else { tr!("Play") };
     let replay = move |_| {
-        session.seek(session.start_cursor.get_untracked());
-        session.play();
+        navigator.seek(run.start_cursor());
+        playback.play();
     };
     let step = move |backward: bool| {
-        session.pause();
-        session.step_to_visible_change(backward);
+        playback.pause();
+        let before = visible_state(run);
+        for _ in 0..MAX_SKIPPED_EVENTS {
+            let moved = if backward { navigator.step_back() } else { navigator.step() };
+            if !moved || mode.shows_details() || visible_state(run) != before {
+                break;
+            }
+        }
+    };
+    let toggle = move |_| {
+        if playback.is_playing() {
+            return playback.pause();
+        }
+        controller.send(Input::Play);
+        // A finished run starts over, unless the lesson has just started its next one.
+        if !playback.is_playing() && (navigator.is_at_end() || run.snapshot().next_due.is_none()) {
+            navigator.seek(run.start_cursor());
+        }
+        playback.play();
     };
     let awaits_move = Memo::new(move |_| {
-        session.config.with(|config| config.pauses_time)
-            && session.staging.with(|staging| staging.overlay.paused && !staging.overlay.handles.is_empty())
+        let overlay = &setup.staging().overlay;
+        setup.config().pauses_time && overlay.paused && !overlay.handles.is_empty()
     });
     view! {
         <div class="thin" class:idle=is_idle role="group" aria-label=tr!("Transport")>
             <button type="button" class="thin-box" aria-label=tr!("Replay") on:click=replay>
                 {Icon::Restart.view()}<span>{tr!("Replay")}</span>
             </button>
-            <button type="button" class="thin-box" aria-label=play_label on:click=move |_| session.toggle_or_replay()>
-                {move || if session.playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
+            <button type="button" class="thin-box" aria-label=play_label on:click=toggle>
+                {move || if playback.is_playing() { Icon::Pause.view() } else { Icon::Play.view() }}
             </button>
             <div class="thin-box">
                 <button type="button" aria-label=tr!("One event back") on:click=move |_| step(true)>{Icon::Back.view()}</button>
@@ -52,4 +80,11 @@ pub fn CompactTransport(
             <span class="thin-status"><span>{move || awaits_move.get().then(|| tr!("Paused for your move"))}</span></span>
         </div>
     }
+}
+
+fn visible_state(run: CurrentRun) -> (Vec<NodeView>, Vec<InFlightMessage>) {
+    let view = run.view();
+    let mut nodes = view.nodes.clone();
+    nodes.iter_mut().for_each(|node| node.timers.clear());
+    (nodes, view.in_flight.clone())
 }

@@ -15,7 +15,11 @@ use leptos::html::Div;
 use super::renderer::{Renderer, set};
 use super::view_tool::saved_arrangement;
 use super::viewport::Viewport;
-use crate::session::{LostMessage, Session, Snapshot, Target, use_session};
+use crate::session::{
+    Controller, CurrentRun, LostMessage, Playback, Restrictions, RunEditor, Selection, Snapshot,
+    StageEffects, StageSetup, Target, ViewMode, use_controller, use_editor, use_playback, use_restrictions,
+    use_run, use_selection, use_stage_effects, use_stage_setup, use_view_mode,
+};
 use crate::stage::faults::{MenuAnchor, has_actions};
 use crate::ui::*;
 use crate::workbench::checks::{Evidence, use_evidence};
@@ -34,7 +38,15 @@ handle! {
 
 /// The state behind a [`StageContext`].
 pub struct StageSignals {
-    pub session: Session,
+    pub run: CurrentRun,
+    pub playback: Playback,
+    pub editor: RunEditor,
+    pub selection: Selection,
+    pub mode: ViewMode,
+    pub controller: Controller,
+    pub setup: StageSetup,
+    pub effects: StageEffects,
+    pub restrictions: Restrictions,
     /// The element that contains the picture and receives pointer events.
     pub field: NodeRef<Div>,
     pub viewport: RwSignal<Viewport>,
@@ -80,30 +92,32 @@ pub fn use_stage() -> StageContext {
 impl StageContext {
     /// Creates the state for a stage and adds it to the context.
     pub fn provide() -> StageContext {
-        let (session, field) = (use_session(), NodeRef::new());
-        if session.layout.with_untracked(Option::is_none) {
-            session.layout.set(saved_arrangement());
+        let (run, mode) = (use_run(), use_view_mode());
+        let (setup, effects) = (use_stage_setup(), use_stage_effects());
+        let field = NodeRef::new();
+        if untrack(|| mode.arrangement().is_none()) {
+            mode.set_arrangement(saved_arrangement());
         }
         let stretch = RwSignal::new(Stretch::default());
         let viewport = track_viewport(field, stretch);
         let screen = Memo::new(move |_| {
             let Viewport { width, height, zoom, .. } = viewport.get();
-            let density = if session.is_simplified() { Density::Lesson } else { Density::Workbench };
+            let density = if mode.shows_details() { Density::Workbench } else { Density::Lesson };
             let Stretch { spare, taken } = stretch.get();
             Screen { width: width * zoom, height: (height - taken) * zoom, spare_height: spare, density }
         });
         let arrangement = Memo::new(move |_| {
-            let chosen = session.layout.get().filter(|_| !session.is_simplified());
-            chosen.unwrap_or_else(|| session.staging.with(|staging| staging.arrangement.clone()))
+            let chosen = mode.arrangement().filter(|_| mode.shows_details());
+            chosen.unwrap_or_else(|| setup.staging().arrangement.clone())
         });
         let (show_clocks, show_figure) = (RwSignal::new(false), RwSignal::new(true));
-        let casting = Memo::new(move |_| casting(session, show_clocks.get(), show_figure.get()));
+        let casting = Memo::new(move |_| casting(mode, setup, show_clocks.get(), show_figure.get()));
         let evidence = use_evidence();
-        let scene = Memo::new_owning(move |_| (Rc::new(scene(session, &casting.read(), evidence)), true));
-        let requirements = track_requirements(session, casting, scene);
-        let is_comparing = Memo::new(move |_| {
-            session.is_simplified() && session.staging.with(|staging| staging.previous.is_some())
+        let scene = Memo::new_owning(move |_| {
+            (Rc::new(scene(run, mode, setup, effects, &casting.read(), evidence)), true)
         });
+        let requirements = track_requirements(casting, scene);
+        let is_comparing = Memo::new(move |_| !mode.shows_details() && setup.staging().previous.is_some());
         let layouts = Memo::new_owning(move |_| {
             let (requirements, arrangement, screen) = (requirements.get(), arrangement.read(), screen.get());
             let layouts = if is_comparing.get() {
@@ -121,7 +135,15 @@ impl StageContext {
         });
         let renderer = RwSignal::new(Renderer::default());
         let stage = StageContext::from_signals(StageSignals {
-            session,
+            run,
+            playback: use_playback(),
+            editor: use_editor(),
+            selection: use_selection(),
+            mode,
+            controller: use_controller(),
+            setup,
+            effects,
+            restrictions: use_restrictions(),
             field,
             viewport,
             screen,
@@ -167,36 +189,28 @@ impl StageContext {
 
     /// Returns `true` if every node, message and link has a menu of all its faults.
     pub fn has_menus(self) -> bool {
-        self.session.details.get_untracked() || self.session.config.with_untracked(|config| config.has_menus)
-    }
-
-    /// Highlights `target` in every pane.
-    pub fn highlight(self, target: Option<Target>) {
-        if self.session.highlighted.with_untracked(|current| *current != target) {
-            self.session.highlighted.set(target);
-        }
+        untrack(|| self.mode.shows_details() || self.setup.config().has_menus)
     }
 
     /// Resumes playback if it was paused because a message was pressed.
     pub fn end_hold(self) {
         if self.is_holding.try_update_value(std::mem::take) == Some(true) {
-            self.session.play();
+            self.playback.play();
         }
     }
 
     /// Selects `target` and opens its menu. In a lesson, opens none that would be empty or of no use yet.
     pub fn open_menu(self, target: Target) {
-        let session = self.session;
-        if session.is_simplified() && !has_actions(session, &target) {
-            session.send(Input::Explain(target.on_stage()));
+        if !self.mode.shows_details() && !has_actions(self.run, self.setup, &target) {
+            self.controller.send(Input::Explain(target.on_stage()));
             return;
         }
-        if session.is_simplified() && session.check_unlocked().is_err() {
+        if !self.mode.shows_details() && self.editor.check_unlocked().is_err() {
             return;
         }
         let Some((center, radius)) = self.renderer.with(|renderer| renderer.locate(&target)) else { return };
         let Viewport { origin, width, height, .. } = self.viewport.get();
-        self.session.selected.set(Some(target.clone()));
+        self.selection.select(Some(target.clone()));
         // A picture that is taller than its field is scaled down and centered.
         let scale =
             self.field.get().map_or(1.0, |field| (f64::from(field.client_height()) / height).min(1.0));
@@ -244,9 +258,9 @@ fn track_viewport(field: NodeRef<Div>, stretch: RwSignal<Stretch>) -> RwSignal<V
 }
 
 /// Returns the page's casting. The workbench keeps its drawings, colors and names, but hides nothing.
-fn casting(session: Session, show_clocks: bool, show_figure: bool) -> Casting {
-    let mut casting = session.staging.with(|staging| staging.casting.clone());
-    if !session.is_simplified() {
+fn casting(mode: ViewMode, setup: StageSetup, show_clocks: bool, show_figure: bool) -> Casting {
+    let mut casting = setup.staging().casting.clone();
+    if mode.shows_details() {
         for (_, part) in &mut casting.parts {
             (part.shows, part.hidden) = (None, None);
         }
@@ -258,15 +272,22 @@ fn casting(session: Session, show_clocks: bool, show_figure: bool) -> Casting {
 }
 
 /// Describes the world at the cursor, adding lost messages and, in the workbench, violated properties.
-fn scene(session: Session, casting: &Casting, evidence: Evidence) -> Scene {
-    let (snapshot, is_lesson) = (session.snapshot().read(), session.is_simplified());
-    let mut overlay = session.staging.with(|staging| staging.overlay.clone());
-    let config = session.config.read();
-    overlay.drag = session.drag.get();
+fn scene(
+    run: CurrentRun,
+    mode: ViewMode,
+    setup: StageSetup,
+    effects: StageEffects,
+    casting: &Casting,
+    evidence: Evidence,
+) -> Scene {
+    let (snapshot, is_lesson) = (run.snapshot(), !mode.shows_details());
+    let mut overlay = setup.staging().overlay.clone();
+    let config = setup.config();
+    overlay.drag = effects.drag();
     // The workbench has menus instead.
     overlay.handles.retain(|_| is_lesson);
     // The earlier of two compared runs has no markers, so the later one mustn't look like the only one with a loss.
-    let is_compared = is_lesson && session.staging.with(|staging| staging.previous.is_some());
+    let is_compared = is_lesson && setup.staging().previous.is_some();
     for lost in
         snapshot.lost_messages.iter().filter(|lost| !is_compared && is_recent(lost, &snapshot, is_lesson))
     {
@@ -277,7 +298,7 @@ fn scene(session: Session, casting: &Casting, evidence: Evidence) -> Scene {
         let mut message = lost.message.clone();
         if is_lesson {
             // A loss during a step's setup isn't part of what the learner watches.
-            if lost.event <= session.start_cursor.get() || !config.labels.is_visible(&message) {
+            if lost.event <= run.start_cursor() || !config.labels.is_visible(&message) {
                 continue;
             }
             message.verb = config.labels.message_label(&message);
@@ -285,7 +306,7 @@ fn scene(session: Session, casting: &Casting, evidence: Evidence) -> Scene {
         }
         overlay.lost.push((message, lost.progress, lost.loss));
     }
-    let figure = session.with_timeline(|timeline| casting.figure_in(timeline.world())).flatten();
+    let figure = run.with_timeline(|timeline| casting.figure_in(timeline.world())).flatten();
     let mut scene = describe(&snapshot.view, figure, casting, &overlay);
     scene.has_menus = config.has_menus;
     for node in scene.nodes.iter_mut().filter(|node| !is_lesson && evidence.has_node(node.id)) {
@@ -322,15 +343,10 @@ fn is_recent(lost: &LostMessage, snapshot: &Snapshot, is_lesson: bool) -> bool {
 
 /// Returns the room needed by all scenes so far. The memo notifies only when that room grows or is reset, which
 /// happens when the scenario, the casting or the lesson's own requirements change.
-fn track_requirements(
-    session: Session,
-    casting: Memo<Casting>,
-    scene: Memo<Rc<Scene>>,
-) -> Memo<Rc<RefCell<Requirements>>> {
-    let scenario = Memo::new(move |_| session.scenario());
-    let rehearsed = Memo::new(move |_| {
-        session.is_simplified().then(|| session.staging.with(|staging| staging.requirements.clone()))
-    });
+fn track_requirements(casting: Memo<Casting>, scene: Memo<Rc<Scene>>) -> Memo<Rc<RefCell<Requirements>>> {
+    let (run, mode, setup) = (use_run(), use_view_mode(), use_stage_setup());
+    let scenario = Memo::new(move |_| run.scenario());
+    let rehearsed = Memo::new(move |_| (!mode.shows_details()).then(|| setup.staging().requirements.clone()));
     let initial = Memo::new_owning(move |_| {
         scenario.track();
         casting.track();

@@ -7,7 +7,10 @@ use faultline_player::player::Input;
 use faultline_scene::{Gesture, Handle, Key, Overlay, Target};
 use faultline_sim::Timeline;
 
-use crate::session::{Remark, Session};
+use crate::session::{
+    CurrentRun, Playback, Remark, RunEditor, StageEffects, use_editor, use_playback, use_run,
+    use_stage_effects, use_stage_setup,
+};
 use crate::ui::*;
 
 /// The faults that have handles. The menus have the rest.
@@ -16,7 +19,10 @@ const FAULTS: [FaultMove; 4] = [FaultMove::Catch, FaultMove::Timeout, FaultMove:
 /// A copyable handle to the moves on a session's run. There is no goal and no budget.
 #[derive(Clone, Copy)]
 pub struct FreePlay {
-    session: Session,
+    run: CurrentRun,
+    playback: Playback,
+    editor: RunEditor,
+    effects: StageEffects,
     /// Selects the kinds of timer that the learner may let run out.
     has_ring: fn(&str) -> bool,
     /// The machines that have been tapped to form one side of a partition, while the learner is picking them.
@@ -25,9 +31,16 @@ pub struct FreePlay {
 
 impl FreePlay {
     /// Gives the session's stage menus. The page must pass on its taps and inputs, and stage [`FreePlay::overlay`].
-    pub fn new(session: Session, has_ring: fn(&str) -> bool) -> FreePlay {
-        session.config.update(|config| config.has_menus = true);
-        FreePlay { session, has_ring, picked: RwSignal::new(None) }
+    pub fn new(has_ring: fn(&str) -> bool) -> FreePlay {
+        use_stage_setup().update_config(|config| config.has_menus = true);
+        FreePlay {
+            run: use_run(),
+            playback: use_playback(),
+            editor: use_editor(),
+            effects: use_stage_effects(),
+            has_ring,
+            picked: RwSignal::new(None),
+        }
     }
 
     /// Returns the rules and the legal moves at the cursor.
@@ -53,7 +66,7 @@ impl FreePlay {
     /// Returns an overlay with the handles and the picked machines. Reactive.
     pub fn overlay(self) -> Overlay {
         Overlay {
-            handles: self.session.with_timeline(|timeline| self.handles(timeline)).unwrap_or_default(),
+            handles: self.run.with_timeline(|timeline| self.handles(timeline)).unwrap_or_default(),
             tappable: self.picked.get().into_iter().flatten().map(Target::Node).collect(),
             ..Overlay::default()
         }
@@ -62,7 +75,7 @@ impl FreePlay {
     /// Makes the move of a tapped target that has exactly one. Returns `false` if its menu should open instead.
     pub fn tap(self, target: Target) -> bool {
         if let (Target::Node(node), Some(mut picked)) = (target, self.picked.get_untracked()) {
-            let (was_picked, cast) = (picked.contains(&node), untrack(|| self.session.cast()));
+            let (was_picked, cast) = (picked.contains(&node), untrack(|| self.run.cast()));
             picked.retain(|other| *other != node);
             picked.extend((!was_picked).then_some(node));
             self.picked.set(Some(picked));
@@ -72,7 +85,7 @@ impl FreePlay {
             self.remark(Some(target), text);
             return true;
         }
-        let mut moves = untrack(|| self.session.with_timeline(|it| self.moves(it).1)).unwrap_or_default();
+        let mut moves = untrack(|| self.run.with_timeline(|it| self.moves(it).1)).unwrap_or_default();
         moves.retain(|it| it.gesture.is_on(target));
         matches!(moves[..], [only] if self.make(only))
     }
@@ -81,8 +94,7 @@ impl FreePlay {
     pub fn handle(self, input: &Input) {
         match input {
             Input::Use(OpenMove { gesture: Gesture::Split, .. }) => {
-                let only =
-                    untrack(|| self.session.with_timeline(|it| only_split(&self.moves(it).1))).flatten();
+                let only = untrack(|| self.run.with_timeline(|it| only_split(&self.moves(it).1))).flatten();
                 match (only, self.picked.get_untracked()) {
                     (Some(only), _) => _ = self.make(only),
                     (None, Some(side)) => self.split(&side),
@@ -104,7 +116,7 @@ impl FreePlay {
     fn split(self, side: &[NodeId]) {
         self.picked.set(None);
         let split = |timeline: &Timeline| Rules::default().split(timeline.world().cast(), side);
-        if !untrack(|| self.session.with_timeline(split)).is_some_and(|chosen| self.make(chosen)) {
+        if !untrack(|| self.run.with_timeline(split)).is_some_and(|chosen| self.make(chosen)) {
             self.remark(None, tr!("Leave at least one machine on each side").to_owned());
         }
     }
@@ -115,20 +127,20 @@ impl FreePlay {
             let (rules, moves) = self.moves(timeline);
             moves.contains(&chosen).then(|| rules.actions(timeline.world(), chosen))
         };
-        let Some(actions) = untrack(|| self.session.with_timeline(actions)).flatten() else { return false };
+        let Some(actions) = untrack(|| self.run.with_timeline(actions)).flatten() else { return false };
         self.picked.set(None);
         for action in actions {
-            self.session.act_or_warn(action);
+            self.editor.act_or_warn(action);
         }
         // Someone who has paused to catch a message may want to catch the next one too.
         if !matches!(chosen.gesture, Gesture::Catch(_)) {
-            self.session.play();
+            self.playback.play();
         }
         true
     }
 
     fn remark(self, target: Option<Target>, text: String) {
-        self.session.announce(text.clone());
-        self.session.remark.set(Some(Remark::new(target.map(Key::from), text)));
+        announce(text.clone());
+        self.effects.set_remark(Some(Remark { anchor: target.map(Key::from), text }));
     }
 }

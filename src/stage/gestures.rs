@@ -100,7 +100,7 @@ pub fn listen(stage: StageContext) {
             event.prevent_default();
             gestures.gesture.set_value(Gesture::None);
             stage.sketch.set(vec![]);
-            stage.session.announce(tr!("No partition was drawn."));
+            announce(tr!("No partition was drawn."));
         }
     });
 }
@@ -162,7 +162,7 @@ impl Gestures {
     fn press(self, event: &PointerEvent) {
         self.stage.pressed.set_value(None);
         self.stage.has_dragged.set_value(false);
-        self.stage.session.remark.set(None);
+        self.stage.effects.set_remark(None);
         if event.button() != 0 || is_in_menu(event) {
             return;
         }
@@ -175,7 +175,7 @@ impl Gestures {
             stage.sketch.set(vec![]);
             return self.start(Gesture::Pinch, event);
         }
-        if let Some(drag) = stage.session.drag.get_untracked() {
+        if let Some(drag) = untrack(|| stage.effects.drag()) {
             ring::move_to(stage, drag.node, stage.viewport.get().to_picture(position));
             return self.start(Gesture::Place(drag.node), event);
         }
@@ -184,12 +184,10 @@ impl Gestures {
         }
         let target = self.aim(event);
         // At the workbench's speeds, a message could be delivered before the pointer is released.
-        if matches!(target, Some(Target::Msg(_)))
-            && stage.session.playing.get()
-            && !stage.session.is_simplified()
+        if matches!(target, Some(Target::Msg(_))) && stage.playback.is_playing() && stage.mode.shows_details()
         {
             stage.is_holding.set_value(true);
-            stage.session.pause();
+            stage.playback.pause();
         }
         stage.pressed.set_value(target);
         self.gesture.set_value(Gesture::Press(position));
@@ -244,7 +242,7 @@ impl Gestures {
         let pointers = self.pointers.get_value();
         let Some(index) = pointers.iter().position(|(id, _)| *id == event.pointer_id()) else {
             if !is_in_menu(event) {
-                stage.highlight(self.aim(event));
+                stage.selection.highlight(self.aim(event));
             }
             return;
         };
@@ -294,14 +292,14 @@ impl Gestures {
         if let Some(Gesture::Turn(gesture)) = gesture {
             match handles::find(stage, gesture).filter(|_| is_complete) {
                 Some(knob) => handles::activate(stage, &knob),
-                None => _ = stage.session.send(Input::CancelDrag),
+                None => _ = stage.controller.send(Input::CancelDrag),
             }
         } else if let Some(Gesture::Flick(id, from)) = gesture.filter(|_| is_complete) {
             flick(stage, id, from, stage.viewport.get().to_picture(self.position(event)));
         } else if is_complete && matches!(gesture, Some(Gesture::Place(_))) {
             ring::drop_member(stage);
         } else if matches!(gesture, Some(Gesture::Place(_) | Gesture::Pinch)) {
-            stage.session.drag.set(None);
+            stage.effects.set_drag(None);
         } else if gesture == Some(Gesture::Draw) {
             let line = stage.sketch.try_update(std::mem::take).unwrap_or_default();
             if is_complete {
@@ -332,7 +330,7 @@ fn flick(stage: StageContext, id: MsgId, from: Point, to: Point) {
     let is_closer = |card: Rect| card.center().distance(to) < 0.7 * card.center().distance(from);
     let is_delivery = from.distance(to) < FLICK_PX || receiver.is_some_and(is_closer);
     let gesture = if is_delivery { scene::Gesture::Deliver(id) } else { scene::Gesture::Drop(id) };
-    stage.session.send(Input::Use(OpenMove { gesture, stop: 0 }));
+    stage.controller.send(Input::Use(OpenMove { gesture, stop: 0 }));
 }
 
 /// Moves the focused node with the arrow keys while arranging. Returns `false` if the key doesn't apply.
@@ -352,7 +350,7 @@ fn nudge(stage: StageContext, event: &KeyboardEvent) -> bool {
     let center = Point { x: center.x + dx * step * screen.width, y: center.y + dy * step * screen.height };
     if let Some(position) = move_node(stage, node, center) {
         let (x, y) = (position.x / 10, position.y / 10);
-        stage.session.announce(tr!("{node} at {x}% across, {y}% down", node = position.node, x = x, y = y));
+        announce(tr!("{node} at {x}% across, {y}% down", node = position.node, x = x, y = y));
     }
     true
 }

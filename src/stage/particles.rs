@@ -10,7 +10,7 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, ImageData};
 
 use super::context::StageContext;
 use super::viewport::Viewport;
-use crate::session::Target;
+use crate::session::{Target, use_playback, use_run, use_selection};
 use crate::stage::faults::target_id;
 use crate::ui::widgets::{hue_attr, use_theme};
 use crate::ui::*;
@@ -132,13 +132,13 @@ fn rasterize(bitmap: &mut Vec<u8>, particles: &[Particle], colors: &[(Hue, Strin
 /// Buttons for the selected and the highlighted particle and, while paused, for the next ones to arrive.
 #[component]
 pub fn ParticleButtons(stage: StageContext) -> impl IntoView {
-    let session = stage.session;
+    let (run, playback, selection) = (use_run(), use_playback(), use_selection());
     let ids = Memo::new(move |_| {
         let mut ids: Vec<MsgId> = vec![];
-        if !session.playing.get() {
-            ids.extend(session.view().next.iter().filter_map(|next| next.msg_id).take(MAX_BUTTONS));
+        if !playback.is_playing() {
+            ids.extend(run.view().next.iter().filter_map(|next| next.msg_id).take(MAX_BUTTONS));
         }
-        for target in [session.selected.get(), session.highlighted.get()] {
+        for target in [selection.selected(), selection.highlighted()] {
             if let Some(Target::Msg(id)) =
                 target.filter(|target| !ids.iter().any(|id| *target == Target::Msg(*id)))
             {
@@ -149,7 +149,7 @@ pub fn ParticleButtons(stage: StageContext) -> impl IntoView {
         ids
     });
     let button = move |id: MsgId| {
-        let (view, target) = (untrack(|| session.view()), Some(Target::Msg(id)));
+        let (view, target) = (untrack(|| run.view()), Some(Target::Msg(id)));
         let label = view.in_flight.iter().find(|message| message.msg_id == id).map(|message| {
             tr!(
                 "{kind} from {from} to {to}",
@@ -163,7 +163,7 @@ pub fn ParticleButtons(stage: StageContext) -> impl IntoView {
             Some(format!("translate({at})"))
         };
         view! {
-            <g transform=transform class:highlighted=move || session.highlighted.get() == target>
+            <g transform=transform class:highlighted=move || selection.highlighted() == target>
                 <g class="handle" id=target_id(&Target::Msg(id)) role="button" tabindex="-1" aria-haspopup="menu" aria-label=label>
                     <circle class="hit" r="8"/>
                 </g>

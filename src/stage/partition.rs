@@ -14,7 +14,6 @@ pub use list::PartitionTool;
 use self::groups::{divide, format_groups, grouping};
 use super::context::StageContext;
 use super::handles;
-use crate::session::Severity;
 use crate::ui::*;
 
 /// The maximum number of names per group in the sketch's label.
@@ -22,7 +21,7 @@ const MAX_LABEL_NAMES: usize = 6;
 
 /// Returns the groups that `line` would create, or `None` if it separates no nodes.
 fn groups_for(stage: StageContext, line: &[Point]) -> Option<Vec<Vec<NodeId>>> {
-    let (view, screen) = (stage.session.view(), stage.screen.get());
+    let (view, screen) = (stage.run.view(), stage.screen.get());
     let cards: Vec<_> = view.nodes.iter().map(|node| stage.card(node.node).map(Rect::center)).collect();
     // Nodes that the lesson hides stay with the first visible node.
     let fallback = *cards.iter().flatten().next()?;
@@ -30,22 +29,22 @@ fn groups_for(stage: StageContext, line: &[Point]) -> Option<Vec<Vec<NodeId>>> {
     let sides = line::sides(line, &positions, screen.width, screen.height)?;
     let clients: Vec<bool> = view.nodes.iter().map(|node| node.is_client).collect();
     // In a lesson, a new line replaces the partition instead of subdividing it.
-    let current = grouping(&view.nodes, &view.links).filter(|_| !stage.session.is_simplified());
+    let current = grouping(&view.nodes, &view.links).filter(|_| stage.mode.shows_details());
     Some(divide(current.as_ref(), &sides, &clients, &positions))
 }
 
 /// Partitions the network along `line`.
 pub fn split_along(stage: StageContext, line: &[Point]) {
-    let session = stage.session;
     match groups_for(stage, line) {
         groups if handles::find(stage, Gesture::Split).is_some() => {
-            session
+            stage
+                .controller
                 .send(Input::Split(groups.and_then(|groups| groups.into_iter().next()).unwrap_or_default()));
         }
         Some(groups) => {
-            session.act_or_warn(Action::Partition(groups));
+            stage.editor.act_or_warn(Action::Partition(groups));
         }
-        None => session.notify(
+        None => notify(
             Severity::Info,
             tr!("That line doesn’t separate any nodes. Draw it between them, or around some of them."),
         ),
@@ -61,8 +60,8 @@ pub fn Sketch(stage: StageContext) -> impl IntoView {
         let points: String = line.iter().map(|point| format!("{point} ")).collect();
         let groups = untrack(|| groups_for(stage, &line)).unwrap_or_default();
         let names: Vec<String> =
-            untrack(|| stage.session.view()).nodes.iter().map(|node| stage.session.name(&node.id)).collect();
-        let label = (!stage.session.is_simplified()).then(|| format_groups(&groups, &names, MAX_LABEL_NAMES));
+            untrack(|| stage.run.view()).nodes.iter().map(|node| stage.run.name(&node.id)).collect();
+        let label = stage.mode.shows_details().then(|| format_groups(&groups, &names, MAX_LABEL_NAMES));
         let outline = |(index, group): (usize, &Vec<NodeId>)| {
             let cards = group.iter().filter_map(|&node| stage.card(node));
             let path: String = cards

@@ -51,7 +51,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
 #[component]
 fn NameTag(stage: StageContext) -> impl IntoView {
     move || {
-        let Some(Target::Node(id)) = stage.session.highlighted.get() else { return None };
+        let Some(Target::Node(id)) = stage.selection.highlighted() else { return None };
         stage.layouts.track();
         let card = stage.card(id).filter(|card| card.width < TINY_CARD_PX)?;
         let name = stage.scene.get_untracked().node(id)?.name.clone();
@@ -66,17 +66,16 @@ type Drawn = (Rc<Scene>, Rc<Layouts>, f64);
 
 /// Builds a new frame when the scene or layout changes, and advances it when only the time does.
 fn draw(stage: StageContext, layers: [NodeRef<G>; 2], rebuilt: RwSignal<()>) {
-    let session = stage.session;
     let (tick, is_tick_pending) = (RwSignal::new(()), StoredValue::new(false));
     effect(move |last: Option<Option<Drawn>>| {
         tick.track();
         let (layers, last) = ([layers[0].get()?.into(), layers[1].get()?.into()], last.flatten());
         let (scene, layouts) = (stage.scene.get(), stage.layouts.get());
-        let is_still = session.reduced_motion.get();
-        let time_us = if is_still { scene.time.0 as f64 } else { session.display_time.get() };
+        let is_still = stage.playback.reduces_motion();
+        let time_us = if is_still { scene.time.0 as f64 } else { stage.playback.time_us() };
         let is_same_scene = last.as_ref().is_some_and(|last| Rc::ptr_eq(&last.0, &scene));
         let is_same_layout = last.as_ref().is_some_and(|last| Rc::ptr_eq(&last.1, &layouts));
-        let motion = match session.playing.get_untracked() {
+        let motion = match untrack(|| stage.playback.is_playing()) {
             // In a new step, or after a resize or zoom, messages appear in place along with their links.
             _ if is_still || !is_same_layout => Motion::None,
             true if !scene.paused => Motion::Playing,
@@ -115,11 +114,10 @@ fn draw(stage: StageContext, layers: [NodeRef<G>; 2], rebuilt: RwSignal<()>) {
 
 fn build_frame(stage: StageContext, layouts: &Layouts, scene: &Scene, time_us: f64) -> Frame {
     let mut current = frame(&layouts.current, scene, time_us);
-    stage.session.staging.with_untracked(|staging| {
-        if let Some((layout, scene)) = layouts.previous.as_ref().zip(staging.previous.as_ref()) {
-            current.add_previous(frame(layout, scene, scene.time.0 as f64));
-        }
-    });
+    let staging = untrack(|| stage.setup.staging());
+    if let Some((layout, scene)) = layouts.previous.as_ref().zip(staging.previous.as_ref()) {
+        current.add_previous(frame(layout, scene, scene.time.0 as f64));
+    }
     current
 }
 
@@ -133,19 +131,19 @@ fn restore_focus(target: &Target, old_scene: &Scene) {
 
 /// Keeps the classes and attributes up to date that depend on more than an item itself.
 fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
-    let (session, evidence) = (stage.session, use_evidence());
+    let evidence = use_evidence();
     effect(move |_| {
         rebuilt.track();
         let field = stage.field.get()?;
-        let (view, scene) = (untrack(|| session.view()), stage.scene.get_untracked());
+        let (view, scene) = (untrack(|| stage.run.view()), stage.scene.get_untracked());
         mark(
             &field,
             "highlighted",
-            &session.highlighted.get().map_or(vec![], |target| expand(target, &view)),
+            &stage.selection.highlighted().map_or(vec![], |target| expand(target, &view)),
         );
-        mark(&field, "selected", session.selected.get().as_slice());
+        mark(&field, "selected", stage.selection.selected().as_slice());
         let mut targets = vec![];
-        if !session.is_simplified() {
+        if stage.mode.shows_details() {
             targets.extend(evidence.highlights().messages.iter().map(|&id| Target::Msg(id)));
         }
         mark(&field, "in-violation", &targets);

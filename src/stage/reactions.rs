@@ -9,7 +9,9 @@ use faultline_scene::{Gesture, Key, Px, Rect, Scene};
 use faultline_sim::EventKind;
 
 use super::context::StageContext;
-use crate::session::{Remark, Target};
+use crate::session::{
+    Remark, Target, use_current_lesson, use_run, use_stage_effects, use_stage_setup, use_view_mode,
+};
 use crate::stage::faults::target_id;
 use crate::ui::*;
 
@@ -30,23 +32,21 @@ const CONFETTI_PIECES: u32 = 24;
 
 /// Renders the reactions on top of the picture.
 pub fn view(stage: StageContext) -> View {
-    let session = stage.session;
+    let effects = use_stage_effects();
     show_tips(stage);
     animate_machines(stage);
     let remark = move || {
-        let remark = session.remark.get()?;
+        let remark = effects.remark()?;
         let bubble = untrack(|| bubble(stage, &remark));
         let duration = MIN_REMARK_DURATION.max(READING_TIME * remark.text.chars().count() as u32);
-        let expire =
-            move || session.remark.maybe_update(|current| current.take_if(|it| *it == remark).is_some());
-        set_timeout(expire, duration);
+        set_timeout(move || effects.expire_remark(&remark), duration);
         Some(bubble)
     };
     let confetti = move || {
         let piece =
             |index: u32| view! { <i style=format!("--i:{index};--reach:{}", 40 + index * 53 % 60)></i> };
         let pieces = || (0..CONFETTI_PIECES).map(piece).collect_view();
-        (session.wins.get() > 0).then(|| view! { <div class="confetti" aria-hidden="true">{pieces()}</div> })
+        effects.is_celebrating().then(|| view! { <div class="confetti" aria-hidden="true">{pieces()}</div> })
     };
     view! { {remark} {confetti} }
 }
@@ -84,7 +84,8 @@ fn bubble(stage: StageContext, remark: &Remark) -> View {
 
 /// In a lesson, explains each kind of gesture the first time that its handle is on the stage, and then the menus.
 fn show_tips(stage: StageContext) {
-    let session = stage.session;
+    let (mode, setup) = (use_view_mode(), use_stage_setup());
+    let (effects, current_lesson) = (use_stage_effects(), use_current_lesson());
     let shown = RwSignal::new(local_storage().and_then(|it| it.get_item(TIPS_KEY).ok()?).unwrap_or_default());
     let menu_tip = match use_media_query("(pointer: coarse)").get_untracked() {
         true => tr!("Touch and hold a machine for more faults"),
@@ -105,19 +106,19 @@ fn show_tips(stage: StageContext) {
             gesture => Some((anchor(gesture), gesture_tip(gesture, &scene.handles)?)),
         });
         // Someone who is on call isn't looking for more faults.
-        let offers_faults = scene.has_menus && session.is_simplified() && !session.config.read().inspects;
+        let offers_faults = scene.has_menus && !mode.shows_details() && !setup.config().inspects;
         let mut tips = tips.chain(offers_faults.then_some((None, ("menu", menu_tip))));
-        let is_due = session.remark.with(Option::is_none)
+        let is_due = effects.remark().is_none()
             && stage.menu.with(Option::is_none)
-            && !session.presenting.get()
-            && session.lesson.with(Option::is_some);
+            && !mode.is_presenting()
+            && current_lesson.status().is_some();
         tips.find(|(_, (name, _))| is_due && !shown.split(' ').any(|it| it == *name))
     });
     effect(move |_| {
         let due @ (anchor, (name, text)) = next.get()?;
         let show = move || {
             if next.try_get_untracked() == Some(Some(due)) {
-                session.remark.set(Some(Remark::new(anchor, text.to_owned())));
+                effects.set_remark(Some(Remark { anchor, text: text.to_owned() }));
                 shown.update(|shown| *shown = format!("{shown} {name}"));
                 // If storage is unavailable, the tip is shown once per page.
                 let _ = local_storage().map(|storage| storage.set_item(TIPS_KEY, &shown.get_untracked()));
@@ -130,14 +131,14 @@ fn show_tips(stage: StageContext) {
 
 /// Makes a machine bounce when an envelope reaches it, and reel when it restarts.
 fn animate_machines(stage: StageContext) {
-    let session = stage.session;
+    let (run, mode) = (use_run(), use_view_mode());
     effect(move |last: Option<(u32, Rc<Scene>)>| {
-        let (scene, cursor) = (stage.scene.get(), untrack(|| session.cursor()));
+        let (scene, cursor) = (stage.scene.get(), untrack(|| run.cursor()));
         let last = last.filter(|(from, _)| (1..=MAX_ANIMATED_EVENTS).contains(&cursor.saturating_sub(*from)));
-        if let Some((from, earlier)) = last.filter(|_| !scene.dots && untrack(|| session.is_simplified())) {
+        if let Some((from, earlier)) = last.filter(|_| !scene.dots && untrack(|| !mode.shows_details())) {
             // Bouncing at every heartbeat would keep the whole picture repainting.
             let envelopes = || earlier.messages.iter().filter(|it| it.prominence == Prominence::Envelope);
-            for event in (from + 1..=cursor).filter_map(|number| untrack(|| session.event(number))) {
+            for event in (from + 1..=cursor).filter_map(|number| untrack(|| run.event(number))) {
                 let class = match event.kind {
                     EventKind::Delivered if envelopes().any(|it| Some(it.id) == event.msg_id) => "bounce",
                     EventKind::Restarted => "rebooting",

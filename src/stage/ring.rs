@@ -40,21 +40,20 @@ pub fn pick_up(stage: StageContext, target: &Target) -> bool {
     let &Target::Node(node) = target else { return false };
     handle(stage, node)
         .inspect(|_| {
-            stage.session.drag.set(Some(Drag { node, position: None }));
+            stage.effects.set_drag(Some(Drag { node, position: None }));
             focus_on(&format!("#{}", target_id(target)));
-            stage.session.announce(tr!("Tap the ring, or use the arrow keys and Enter"));
+            announce(tr!("Tap the ring, or use the arrow keys and Enter"));
         })
         .is_some()
 }
 
 /// Returns `true` if the learner can move `node` along the ring.
 pub fn can_move(stage: StageContext, node: NodeId) -> bool {
-    let session = stage.session;
     stage.scene.get_untracked().movable_member(node).is_some_and(|_| {
-        if untrack(|| session.is_simplified()) {
-            handle(stage, node).is_some()
+        if untrack(|| stage.mode.shows_details()) {
+            !stage.restrictions.disables(Feature::Faults)
         } else {
-            !session.restrictions.with_value(|limits| limits.disables(Feature::Faults))
+            handle(stage, node).is_some()
         }
     })
 }
@@ -67,32 +66,27 @@ pub fn move_to(stage: StageContext, node: NodeId, point: Point) {
         handle(stage, node)
             .map_or(position, |it| it.stops[nearest_stop(&it, position, size)].0.unsigned_abs())
     };
-    let drag = Some(Drag { node, position: position.map(snap) });
-    if stage.session.drag.get_untracked() != drag {
-        stage.session.drag.set(drag);
-    }
+    stage.effects.set_drag(Some(Drag { node, position: position.map(snap) }));
 }
 
 /// Drops the member that is being moved at its previewed position.
 pub fn drop_member(stage: StageContext) {
-    let session = stage.session;
-    let Some(Drag { node, position: Some(position) }) = session.drag.get_untracked() else { return };
+    let Some(Drag { node, position: Some(position) }) = untrack(|| stage.effects.drag()) else { return };
     let operation = stage.scene.get_untracked().movable_member(node).and_then(|(_, it)| it.move_operation);
-    session.drag.set(None);
+    stage.effects.set_drag(None);
     if let Some(Handle { gesture, stops, .. }) = handle(stage, node) {
         let stop = stops.iter().position(|stop| stop.0.unsigned_abs() == position).unwrap_or_default();
-        session.send(Input::Use(OpenMove { gesture, stop }));
+        stage.controller.send(Input::Use(OpenMove { gesture, stop }));
     } else if let Some(operation) = operation {
-        session.act_or_warn(Action::Invoke(node, format!("{operation} {position}")));
-        session.play();
+        stage.editor.act_or_warn(Action::Invoke(node, format!("{operation} {position}")));
+        stage.playback.play();
     }
 }
 
 /// Handles the arrow keys, Enter and Escape on a member that can be moved. Returns `false` for other keys.
 pub fn handle_key(stage: StageContext, event: &KeyboardEvent) -> bool {
-    let session = stage.session;
     let Some(Target::Node(node)) = event_target_of(event) else { return false };
-    let is_held = session.drag.get_untracked().is_some_and(|drag| drag.node == node);
+    let is_held = untrack(|| stage.effects.drag()).is_some_and(|drag| drag.node == node);
     let is_clockwise = match event.key().as_str() {
         "ArrowRight" => true,
         "ArrowLeft" => false,
@@ -103,8 +97,8 @@ pub fn handle_key(stage: StageContext, event: &KeyboardEvent) -> bool {
             return true;
         }
         "Escape" if is_held => {
-            session.drag.set(None);
-            session.announce(tr!("The move was canceled."));
+            stage.effects.set_drag(None);
+            announce(tr!("The move was canceled."));
             return true;
         }
         _ => return false,
@@ -122,11 +116,11 @@ pub fn handle_key(stage: StageContext, event: &KeyboardEvent) -> bool {
         }
         (None, token) => token.map_or(0, turned),
     };
-    session.drag.set(Some(Drag { node, position: Some(position) }));
+    stage.effects.set_drag(Some(Drag { node, position: Some(position) }));
     let scene = stage.scene.get_untracked();
     if let Some(((ring, member), node)) = scene.movable_member(node).zip(scene.node(node)) {
         let place = tr!("{node} at {position}", node = node.name);
-        session.announce(format!("{place}, {}. {}", member.label, ring.caption));
+        announce(format!("{place}, {}. {}", member.label, ring.caption));
     }
     true
 }

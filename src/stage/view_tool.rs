@@ -19,7 +19,7 @@ pub fn ViewTool() -> impl IntoView {
     let is_free = Memo::new(move |_| matches!(*stage.arrangement.read(), Arrangement::Free(_)));
     let on_change = move |event| {
         if let Some(arrangement) = Arrangement::from_slug(&event_target_value(&event)) {
-            stage.session.announce(tr!("Layout: {layout}", layout = arrangement.label()));
+            announce(tr!("Layout: {layout}", layout = arrangement.label()));
             select(stage, arrangement);
         }
     };
@@ -50,7 +50,7 @@ pub fn ViewTool() -> impl IntoView {
         </label>
         {move || is_free.get().then(|| switch(tr!("Arrange: drag nodes, or arrow keys"), stage.arranging))}
         {switch(tr!("Clocks"), stage.show_clocks)}
-        {stage.session.staging.with_untracked(|it| it.casting.figure).map(|_| switch(tr!("Figure"), stage.show_figure))}
+        {untrack(|| stage.setup.staging().casting.figure).map(|_| switch(tr!("Figure"), stage.show_figure))}
         <div class="row">
             {button(tr!("Larger"), |viewport| viewport.zoom_by(ZOOM_STEP, None))}
             {button(tr!("Smaller"), |viewport| viewport.zoom_by(1.0 / ZOOM_STEP, None))}
@@ -69,7 +69,7 @@ fn select(stage: StageContext, arrangement: Arrangement) {
         Some(Arrangement::Free(positions.collect()))
     } else {
         // Prefer the lesson's arrangement of the same kind, which may have parameters.
-        let lesson = stage.session.staging.with_untracked(|staging| staging.arrangement.slug());
+        let lesson = untrack(|| stage.setup.staging().arrangement.slug());
         (lesson != arrangement.slug()).then_some(arrangement)
     };
     save(stage, choice);
@@ -116,5 +116,5 @@ fn save(stage: StageContext, choice: Option<Arrangement>) {
         Some(json) => storage.set_item(&key, &json),
         None => storage.remove_item(&key),
     });
-    stage.session.layout.set(choice);
+    stage.mode.set_arrangement(choice);
 }

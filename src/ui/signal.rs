@@ -1,18 +1,19 @@
 //! Signals, memos and effects.
 //!
-//! Each is a handle to a value that belongs to an [`Owner`](super::Owner). After the owner is cleaned up,
+//! Each is a handle to a value that belongs to an [`Owner`]. After the owner is cleaned up,
 //! writes do nothing, the `try_` methods return `None`, and other reads panic.
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::marker::PhantomData;
+use std::mem::ManuallyDrop;
 use std::ops::Deref;
 use std::rc::Rc;
 
 use leptos::prelude::{ArcMemo, ArcTrigger, ArenaItem, LocalStorage, Notify, Track, WithUntracked, untrack};
 use send_wrapper::SendWrapper;
 
-use super::DynFn;
+use super::{DynFn, Owner};
 
 type Value = Rc<dyn Any>;
 
@@ -177,8 +178,23 @@ impl<T: 'static> RwSignal<T> {
         RwSignal(Signal::from_handle(Handle::stored(erase(value), true)))
     }
 
+    /// Creates a signal that is never disposed of, whatever the current owner.
+    pub fn global(value: T) -> RwSignal<T> {
+        ManuallyDrop::new(Owner::default()).with(|| RwSignal::new(value))
+    }
+
     pub fn set(&self, value: T) {
         self.0.0.set(erase(value));
+    }
+
+    /// Sets the value and notifies subscribers, unless it equals the current one.
+    pub fn set_if_changed(&self, value: T)
+    where
+        T: PartialEq,
+    {
+        if self.0.0.read(false).is_some_and(|old| *downcast::<T>(&*old) != value) {
+            self.set(value);
+        }
     }
 
     pub fn update(&self, f: impl FnOnce(&mut T)) {
@@ -314,7 +330,6 @@ impl_as_signal!(RwSignal, Memo);
 
 #[cfg(test)]
 mod tests {
-    use super::super::Owner;
     use super::*;
 
     /// Returns a memo that counts how many times `read` has run.
@@ -345,9 +360,18 @@ mod tests {
         let (tracked, untracked) =
             (count_runs(move || doubled.get()), count_runs(move || doubled.get_untracked()));
         number.maybe_update(|_| false);
+        number.set_if_changed(1);
         assert_eq!(tracked.get(), 1);
         number.set(2);
         assert_eq!((tracked.get(), untracked.get(), doubled.get_untracked()), (2, 1, 4));
+    }
+
+    #[test]
+    fn global_signal_outlives_the_current_owner() {
+        let owner = Owner::new();
+        let signal = owner.with(|| RwSignal::global(1));
+        owner.cleanup();
+        assert_eq!(signal.try_get_untracked(), Some(1));
     }
 
     #[test]

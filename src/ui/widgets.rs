@@ -8,7 +8,6 @@ mod focus;
 mod icons;
 mod lazy;
 mod menu;
-mod notice;
 mod site_header;
 mod tabs;
 mod theme;
@@ -21,7 +20,6 @@ pub use focus::{
 pub use icons::Icon;
 pub use lazy::{LazyPane, PaneFuture, deferred, lazy, lazy_from, spawn_eager, when_fetched};
 pub use menu::MenuBox;
-pub use notice::{LiveRegion, Notices};
 pub use site_header::SiteHeader;
 pub use tabs::{Tabs, id as tab_id};
 pub use theme::{ThemeButton, ThemeState, apply as apply_theme, use_theme};

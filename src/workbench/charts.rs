@@ -20,7 +20,7 @@ use gloo_timers::callback::Timeout;
 use leptos::html::Div;
 use recorder::Recorder;
 
-use crate::session::{Session, use_session};
+use crate::session::{CurrentRun, use_playback, use_run};
 use crate::ui::widgets::{LazyPane, hue_attr};
 use crate::ui::*;
 use crate::workbench::spacetime::DiagramModel;
@@ -33,7 +33,7 @@ const BATCH_EVENTS: u32 = 2_000;
 /// State shared by all charts.
 #[derive(Clone, Copy)]
 struct Panel {
-    session: Session,
+    run: CurrentRun,
     charts: RwSignal<Vec<Arc<Chart>>>,
     /// The time under the pointer in any chart, in microseconds.
     hover: RwSignal<Option<u64>>,
@@ -45,13 +45,16 @@ chunk! { panels: pub fn load_charts() -> LazyPane { Rc::new(|| view! { <Charts/>
 /// The charts panel.
 #[component]
 fn Charts() -> impl IntoView {
-    let session = use_session();
     let container = NodeRef::<Div>::new();
     let size = use_element_size(container);
-    let panel =
-        Panel { session, charts: RwSignal::new(vec![]), hover: RwSignal::new(None), width: size.width };
-    let model = DiagramModel::for_session(session);
-    let progress = watch_session(panel, model);
+    let panel = Panel {
+        run: use_run(),
+        charts: RwSignal::new(vec![]),
+        hover: RwSignal::new(None),
+        width: size.width,
+    };
+    let model = DiagramModel::for_current_run();
+    let progress = watch_run(panel, model);
     let ids = Memo::new(move |_| {
         panel.charts.with(|charts| charts.iter().map(|chart| chart.id.clone()).collect::<Vec<_>>())
     });
@@ -73,12 +76,12 @@ fn Charts() -> impl IntoView {
 }
 
 /// Keeps the charts up to date. The returned signal holds `(processed, total)` events while catching up.
-fn watch_session(panel: Panel, model: Memo<DiagramModel>) -> Signal<Option<(u32, u32)>> {
-    let session = panel.session;
+fn watch_run(panel: Panel, model: Memo<DiagramModel>) -> Signal<Option<(u32, u32)>> {
+    let (run, playback) = (use_run(), use_playback());
     let recorder = StoredValue::new(Recorder::default());
     let progress = RwSignal::new(None::<(u32, u32)>);
     let scheduled = StoredValue::new(false);
-    let revision = Memo::new(move |_| session.events_revision());
+    let revision = Memo::new(move |_| run.events_revision());
     effect(move |previous: Option<()>| {
         revision.get();
         if scheduled.get_value() {
@@ -86,7 +89,7 @@ fn watch_session(panel: Panel, model: Memo<DiagramModel>) -> Signal<Option<(u32,
         }
         scheduled.set_value(true);
         // Draw immediately the first time, but throttle redraws during playback.
-        let playing = previous.is_some() && session.playing.get_untracked();
+        let playing = previous.is_some() && untrack(|| playback.is_playing());
         Timeout::new(if playing { REDRAW_INTERVAL_MS } else { 0 }, move || {
             process_batch(panel, model, recorder, progress, scheduled)
         })
@@ -106,9 +109,9 @@ fn process_batch(
     // The panel may have been closed since this call was scheduled.
     let result = recorder.try_update_value(|recorder| {
         untrack(|| {
-            panel.session.with_timeline(|timeline| {
+            panel.run.with_timeline(|timeline| {
                 let done = recorder.advance(timeline, BATCH_EVENTS);
-                done.then(|| build_charts(recorder, timeline, &panel.session.names.read(), model))
+                done.then(|| build_charts(recorder, timeline, &panel.run.names(), model))
                     .ok_or((recorder.event_count(), timeline.len()))
             })
         })

@@ -9,24 +9,25 @@ use std::rc::Rc;
 use faultline_check::history::History as Operations;
 use faultline_chunk::chunk;
 
-use crate::session::{LowerTab, Session, use_session};
+use crate::session::{use_stage_setup, use_view_mode};
 use crate::stage::Stage;
 use crate::ui::widgets::{LazyPane, Tabs, lazy};
 use crate::ui::*;
 use crate::workbench::spacetime::load_diagram;
+use crate::workbench::{LowerTab, use_panes};
 
 chunk! { panels: fn load_compare() -> LazyPane { Rc::new(|| view! { <compare::Compare/> }) } }
 
 chunk! { order: pub fn load_order() -> LazyPane { Rc::new(|| view! { <order::OrderingExercise/> }) } }
 chunk! {
-    order: fn load_imported(session: Session, history: Operations) -> LazyPane {
-        Rc::new(move || order::for_history(session, history.clone()))
+    order: fn load_imported(history: Operations) -> LazyPane {
+        Rc::new(move || order::for_history(history.clone()))
     }
 }
 
 /// Renders the ordering exercise for an imported history.
-pub fn ordering_exercise(session: Session, history: Operations) -> View {
-    lazy(tr!("The history"), move || load_imported(session, history.clone()))
+pub fn ordering_exercise(history: Operations) -> View {
+    lazy(tr!("The history"), move || load_imported(history.clone()))
 }
 
 /// The stage, or the ordering exercise if the current lesson step calls for it.
@@ -36,9 +37,8 @@ pub fn StageOrHistory(
     #[prop(default = true)]
     bar: bool,
 ) -> impl IntoView {
-    let session = use_session();
-    let show_exercise =
-        Memo::new(move |_| !session.details.get() && session.config.with(|config| config.show_ordering));
+    let (mode, setup) = (use_view_mode(), use_stage_setup());
+    let show_exercise = Memo::new(move |_| !mode.shows_details() && setup.config().show_ordering);
     move || match show_exercise.get() {
         true => lazy(tr!("The history"), load_order),
         false => view! { <Stage bar/> },
@@ -48,8 +48,8 @@ pub fn StageOrHistory(
 /// The lower pane, with its tab strip and the active view.
 #[component]
 pub fn History() -> impl IntoView {
-    let session = use_session();
-    let active = Memo::new(move |_| session.lower_tab.get());
+    let panes = use_panes();
+    let active = Memo::new(move |_| panes.lower_tab.get());
     let active_index = move || LowerTab::ALL.iter().position(|tab| *tab == active.get()).unwrap_or(0);
     let tabs = Tabs {
         label: tr!("Views of the run"),
@@ -57,7 +57,7 @@ pub fn History() -> impl IntoView {
         prefix: "lower",
         names: LowerTab::ALL.map(|tab| translate(tab.name())).to_vec(),
         selected: Signal::derive(active_index),
-        on_select: Callback::new(move |index: usize| session.lower_tab.set(LowerTab::ALL[index])),
+        on_select: Callback::new(move |index: usize| panes.lower_tab.set(LowerTab::ALL[index])),
         badge: Callback::new(|_| ().into_view()),
     };
     view! {

@@ -14,7 +14,7 @@ use faultline_chunk::chunk;
 use faultline_sim::VerdictView;
 pub use scroll::visible_rows;
 
-use crate::session::{Session, Target, use_session};
+use crate::session::{Target, use_run, use_selection};
 use crate::ui::widgets::{LazyPane, Tabs, lazy, tab_id};
 use crate::ui::*;
 use crate::workbench::checks;
@@ -80,10 +80,9 @@ impl ActiveTab {
 /// The inspector pane for the current session.
 #[component]
 pub fn Inspector() -> impl IntoView {
-    let session = use_session();
+    let selection = use_selection();
     let last_click = RwSignal::new((0, Tab::State));
-    let state =
-        Memo::new(move |previous| ActiveTab::next(previous, last_click.get(), session.selected.get()));
+    let state = Memo::new(move |previous| ActiveTab::next(previous, last_click.get(), selection.selected()));
     let active = Memo::new(move |_| state.with(|state| state.tab));
     let select_tab = move |tab: Tab| last_click.update(|click| *click = (click.0 + 1, tab));
     let tabs = Tabs {
@@ -93,7 +92,7 @@ pub fn Inspector() -> impl IntoView {
         names: Tab::ALL.map(|tab| translate(tab.name())).to_vec(),
         selected: Signal::derive(move || active.get().index()),
         on_select: Callback::new(move |index: usize| select_tab(Tab::ALL[index])),
-        badge: Callback::new(move |index: usize| badge(session, Tab::ALL[index])),
+        badge: Callback::new(move |index: usize| badge(Tab::ALL[index])),
     };
     view! {
         <section class="inspector" aria-label=tr!("Inspector")>
@@ -117,8 +116,9 @@ pub fn Inspector() -> impl IntoView {
 }
 
 /// Renders a cross on the Checks tab while a property is violated.
-fn badge(session: Session, tab: Tab) -> View {
-    let is_violated = tab == Tab::Checks && session.view().verdicts.iter().any(VerdictView::is_violated);
+fn badge(tab: Tab) -> View {
+    let run = use_run();
+    let is_violated = tab == Tab::Checks && run.view().verdicts.iter().any(VerdictView::is_violated);
     is_violated.then(|| view! { <span class="tab-badge" aria-hidden="true">"✕"</span> }).into_view()
 }
 

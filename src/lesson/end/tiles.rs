@@ -8,7 +8,7 @@ use super::super::player::LessonPlayer;
 use super::super::puzzle::fetch_campaign;
 use crate::platform::progress::ProgressStore;
 use crate::platform::{lab, language};
-use crate::session::Feature;
+use crate::session::{Feature, use_restrictions};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
 
@@ -39,7 +39,7 @@ const FLASK: TileIcon = [
 /// Renders a tile for each activity that the lesson has and the page allows.
 pub fn tiles(player: LessonPlayer) -> View {
     let lesson = player.lesson();
-    let restrictions = player.session().restrictions.get_value();
+    let restrictions = use_restrictions();
     let mut tiles = vec![];
     if !lesson.quiz.is_empty() {
         let count = lesson.quiz.len();

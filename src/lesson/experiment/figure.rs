@@ -5,7 +5,6 @@ use std::sync::Arc;
 use faultline_experiments::{Curve, CurveStyle, Provenance, Report, Row};
 use leptos::html::Div;
 
-use crate::session::Session;
 use crate::ui::plot::{self, Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, Table, Toolbar};
 use crate::ui::*;
 
@@ -30,7 +29,7 @@ pub struct Measurements {
 
 /// An experiment's plot, legend, comparison table and export buttons.
 #[component]
-pub fn Figure(session: Session, results: Memo<Option<Measurements>>) -> impl IntoView {
+pub fn Figure(results: Memo<Option<Measurements>>) -> impl IntoView {
     let container = NodeRef::<Div>::new();
     let size = use_element_size(container);
     let show_table = RwSignal::new(false);
@@ -46,7 +45,7 @@ pub fn Figure(session: Session, results: Memo<Option<Measurements>>) -> impl Int
         {move || report().map(|report| legend(&report))}
         {move || results.get().map(|results| comparison_table(&results))}
         <Show when=move || has_curves.get() && results.get().is_some_and(|results| results.done)>
-            {toolbar(session, results, show_table, container)}
+            {toolbar(results, show_table, container)}
         </Show>
         {move || report().filter(|_| show_table.get() && has_curves.get()).map(|report| data_table(&report))}
     }
@@ -152,12 +151,7 @@ fn comparison_table(results: &Measurements) -> View {
     }
 }
 
-fn toolbar(
-    session: Session,
-    results: Memo<Option<Measurements>>,
-    show_table: RwSignal<bool>,
-    container: NodeRef<Div>,
-) -> View {
+fn toolbar(results: Memo<Option<Measurements>>, show_table: RwSignal<bool>, container: NodeRef<Div>) -> View {
     let labels = [
         tr!("Table: the points of the curves"),
         tr!("SVG: the figure as a file"),
@@ -172,7 +166,7 @@ fn toolbar(
         curve.points.iter().map(|(x, y)| vec![curve.name.clone(), x.to_string(), y.to_string()]).collect()
     };
     let data = Signal::derive(move || report().map(|report| table(&report, &all_points)).unwrap_or_default());
-    Toolbar { session, container, show_table, labels, file_stem, data }.render()
+    Toolbar { container, show_table, labels, file_stem, data }.render()
 }
 
 /// Returns a table with the `rows` of every curve.

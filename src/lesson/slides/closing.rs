@@ -9,7 +9,7 @@ use super::super::prose::{correction, line};
 use super::Lecture;
 use super::ballot::{Ballot, Mark};
 use crate::platform::location::{page_id, raw_parameter};
-use crate::session::{Feature, Session};
+use crate::session::{Feature, use_current_lesson, use_restrictions};
 use crate::shell::present::{QrCode, audience_link};
 use crate::ui::*;
 
@@ -18,6 +18,7 @@ const KEPT_PARAMETERS: [&str; 4] = ["theme", "lang", "hide", "lock"];
 
 /// Renders any slide other than a step.
 pub fn view(lecture: Lecture, lesson: &Lesson, slide: Slide) -> View {
+    let current_lesson = use_current_lesson();
     let recap = &lesson.recap;
     // The view outlives its slide by a moment, so it must not react to the next one's state.
     let is_revealed =
@@ -41,15 +42,14 @@ pub fn view(lecture: Lecture, lesson: &Lesson, slide: Slide) -> View {
         }
         Slide::Experiment(index) => {
             let info = &lesson.experiments[index];
-            (translate(&info.title).to_owned(), experiment::slide(lecture.player, info, is_revealed))
+            (translate(&info.title).to_owned(), experiment::slide(info, is_revealed))
         }
         Slide::Quiz(index) => (
             tr!("Question {number} of {count}", number = index + 1, count = lesson.quiz.len()),
             quiz(lecture, &lesson.quiz[index], is_revealed),
         ),
         Slide::End => {
-            let link =
-                Memo::new(move |_| audience_link(lecture.player.session()).replacen("step=end", "step=1", 1));
+            let link = Memo::new(move |_| audience_link(current_lesson).replacen("step=end", "step=1", 1));
             let body = view! { <div class="invitation"><QrCode link/><p>{link}</p></div> };
             (tr!("Try it on your phone").to_owned(), body)
         }
@@ -69,7 +69,7 @@ pub fn shortcuts(lecture: Lecture, slide: Memo<Option<Slide>>) -> View {
     };
     let next = move || {
         slide.get().filter(|slide| !matches!(slide, Slide::Step(_)))?;
-        let href = next_lesson_url(lecture.player.session())?;
+        let href = next_lesson_url()?;
         Some(view! { <a class="btn" href=href>{tr!("Next lesson")}</a> })
     };
     view! { {skip} {next} }
@@ -77,8 +77,8 @@ pub fn shortcuts(lecture: Lecture, slide: Memo<Option<Slide>>) -> View {
 
 /// Returns the URL that presents the course's next lesson, unless there is none or the page may not link elsewhere.
 /// An embed leads to another embed, with the same restrictions.
-fn next_lesson_url(session: Session) -> Option<String> {
-    if session.restrictions.with_value(|restrictions| restrictions.disables(Feature::Share)) {
+fn next_lesson_url() -> Option<String> {
+    if use_restrictions().disables(Feature::Share) {
         return None;
     }
     let page = page_id();

@@ -14,18 +14,20 @@ use crate::lesson::{CustomLessonPane, LessonSource};
 use crate::platform::page_url::PageUrl;
 use crate::platform::progress::ProgressStore;
 use crate::platform::worker::{LessonPurpose, LessonResponse};
-use crate::session::Pane;
+use crate::session::{use_current_lesson, use_run, use_view_mode};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
+use crate::workbench::Pane;
 
 /// Renders the custom lesson page.
 #[component]
 pub fn CustomLesson(url: PageUrl) -> impl IntoView {
     // Store progress separately, in case the lesson reuses a slug from the course.
     ProgressStore::provide_separate(url.lesson.as_deref());
-    let session = shell::start_session(&url);
-    session.set_details(shell::details_were_open());
-    api::install(session);
+    shell::start_session(&url);
+    let (run, mode, current_lesson) = (use_run(), use_view_mode(), use_current_lesson());
+    mode.set_details(shell::details_were_open());
+    api::install();
     let lesson = LessonSource::new(None);
     let errors = RwSignal::new(vec![]);
     let source_url = url.lesson.clone();
@@ -38,12 +40,12 @@ pub fn CustomLesson(url: PageUrl) -> impl IntoView {
         ]),
     }
     let heading = Signal::derive(move || Heading {
-        title: session
-            .lesson
-            .with(|lesson| lesson.as_ref().map(|lesson| lesson.title.clone()))
+        title: current_lesson
+            .status()
+            .map(|lesson| lesson.title.clone())
             .unwrap_or_else(|| tr!("Untitled lesson").to_owned()),
         embed: None,
-        sandbox: session
+        sandbox: run
             .metadata()
             .map(|metadata| metadata.slug.to_owned())
             .filter(|slug| catalog::find(slug).is_ok()),

@@ -8,7 +8,9 @@ use leptos::ev::{KeyboardEvent, keydown, message, pointerdown};
 use serde::Serialize;
 
 use crate::api;
-use crate::session::{Session, StepDirection};
+use crate::session::{
+    CurrentRun, Playback, StepDirection, use_navigator, use_playback, use_run, use_view_mode,
+};
 use crate::shell::keys;
 use crate::ui::*;
 
@@ -24,7 +26,9 @@ struct Key {
 
 /// Passes on unused keys, and pauses when the slide is left. Call after [`keys::listen`], so that the shortcuts
 /// come first. `is_stage_only` says whether the embed shows a step without its text.
-pub fn listen(session: Session, is_stage_only: bool) {
+pub fn listen(is_stage_only: bool) {
+    let (run, navigator) = (use_run(), use_navigator());
+    let (playback, mode) = (use_playback(), use_view_mode());
     let Some((parent, body)) = window().parent().ok().flatten().zip(document().body()) else { return };
     if parent == window() {
         return;
@@ -34,7 +38,7 @@ pub fn listen(session: Session, is_stage_only: bool) {
         Some("slide:start") => is_away.set_value(false),
         Some("slide:stop") => {
             is_away.set_value(true);
-            session.pause();
+            playback.pause();
             if document().has_focus() == Ok(true) {
                 // If the browser refuses, the embed keeps the focus and passes on every key.
                 let _ = parent.read_value().focus();
@@ -43,10 +47,19 @@ pub fn listen(session: Session, is_stage_only: bool) {
         _ => {}
     });
     on_window(pointerdown, move |_| is_away.set_value(false));
+    // A deck has a use for these shortcuts while they have nothing to do here.
+    let is_idle_shortcut = move |event: &KeyboardEvent| {
+        let steps_through_run = is_stage_only && !event.shift_key();
+        match event.key().as_str() {
+            "ArrowLeft" => steps_through_run && run.cursor() <= run.start_cursor(),
+            "ArrowRight" => steps_through_run && navigator.is_at_end(),
+            // Remotes send B to blank the screen. In a presentation, it may also be a vote.
+            "b" | "B" => !mode.is_presenting() && run.branches().len() < 2,
+            _ => false,
+        }
+    };
     on_element(&body, keydown, move |event: KeyboardEvent| {
-        if keys::is_available(&event)
-            && (is_away.get_value() || is_idle_shortcut(session, &event, is_stage_only))
-        {
+        if keys::is_available(&event) && (is_away.get_value() || is_idle_shortcut(&event)) {
             event.stop_propagation();
             pass_on(&parent.read_value(), &event);
         }
@@ -56,20 +69,6 @@ pub fn listen(session: Session, is_stage_only: bool) {
             pass_on(&parent.read_value(), &event);
         }
     });
-}
-
-/// Returns `true` for a shortcut that has nothing to do at the moment, and that a deck has a use for.
-fn is_idle_shortcut(session: Session, event: &KeyboardEvent, is_stage_only: bool) -> bool {
-    let steps_through_run = is_stage_only && !event.shift_key();
-    match event.key().as_str() {
-        "ArrowLeft" => steps_through_run && session.cursor() <= session.start_cursor.get(),
-        "ArrowRight" => {
-            steps_through_run && session.end_cursor.get_value().is_some_and(|end| session.cursor() >= end)
-        }
-        // Remotes send B to blank the screen. In a presentation, it may also be a vote.
-        "b" | "B" => !session.presenting.get() && session.branches().len() < 2,
-        _ => false,
-    }
 }
 
 fn pass_on(parent: &web_sys::Window, event: &KeyboardEvent) {
@@ -94,14 +93,11 @@ fn pass_on(parent: &web_sys::Window, event: &KeyboardEvent) {
 
 /// Handles Page Down and Page Up for a run without a known end. Page Down plays it if it hasn't started, and Page
 /// Up rewinds it if it has. Returns `false` if there was nothing to do.
-pub fn turn_open_run(session: Session, direction: StepDirection) -> bool {
-    let start = session.start_cursor.get();
-    match (direction, session.playing.get() || session.cursor() > start) {
-        (StepDirection::Next, false) if session.snapshot().with(|it| it.next_due.is_some()) => session.play(),
-        (StepDirection::Previous, true) => {
-            session.pause();
-            session.seek(start);
-        }
+pub fn turn_open_run(run: CurrentRun, playback: Playback, direction: StepDirection) -> bool {
+    let start = run.start_cursor();
+    match (direction, playback.is_playing() || run.cursor() > start) {
+        (StepDirection::Next, false) if run.snapshot().next_due.is_some() => playback.play(),
+        (StepDirection::Previous, true) => playback.pause_at(start),
         _ => return false,
     }
     true

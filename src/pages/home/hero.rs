@@ -8,7 +8,10 @@ use faultline_model::{Duration, NodeId, SystemVerdict, Time};
 use faultline_scene::{Banner, Casting, Clocks, Overlay, Part, Requirements, Staging, Tone, describe};
 use faultline_sim::{Action, Scenario, Timeline, system_verdict};
 
-use crate::session::{Flow, Session, Speed, frame_loop};
+use crate::session::{
+    self, Flow, Speed, use_controller, use_editor, use_playback, use_run, use_stage_effects, use_stage_setup,
+    use_view_mode,
+};
 use crate::stage::{FreePlay, Stage};
 use crate::ui::widgets::{Icon, LazyPane, PaneFuture, lazy_from};
 use crate::ui::*;
@@ -86,27 +89,29 @@ pub fn LiveDemo() -> impl IntoView {
 }
 
 fn render_stage() -> View {
-    let session = Session::provide();
-    let play = FreePlay::new(session, |timer| timer.eq_ignore_ascii_case("election"));
+    session::provide();
+    let (run, playback, editor) = (use_run(), use_playback(), use_editor());
+    let (mode, setup, effects) = (use_view_mode(), use_stage_setup(), use_stage_effects());
+    let play = FreePlay::new(|timer| timer.eq_ignore_ascii_case("election"));
     let (timeline, staging) = match start().and_then(|timeline| Ok((timeline, staging(play)?))) {
         Ok(demo) => demo,
         Err(error) => return view! { <p class="lazy" role="alert">{error.to_string()}</p> },
     };
-    crate::workbench::checks::Evidence::provide(session);
-    session.set_details(false);
-    session.config.update(|config| config.labels = labels());
-    session.open(timeline);
-    session.staging.set(staging);
-    session.on_tap(move |target| target.on_stage().is_some_and(|target| play.tap(target)));
-    session.on_input(move |input| {
+    crate::workbench::checks::Evidence::provide();
+    mode.set_details(false);
+    setup.update_config(|config| config.labels = labels());
+    editor.open(timeline);
+    setup.set_staging(staging);
+    let on_input = move |input| {
         play.handle(&input);
         Flow::Continue
-    });
-    frame_loop::run();
+    };
+    use_controller().attach(on_input, move |target| play.tap(target));
+    session::start_clock();
 
-    let move_count = Memo::new(move |_| session.with_timeline(|it| it.interventions().len()).unwrap_or(0));
+    let move_count = Memo::new(move |_| run.with_timeline(|it| it.interventions().len()).unwrap_or(0));
     let verdict = Memo::new(move |_| {
-        session.with_timeline(|it| system_verdict(it.world())).filter(|_| move_count.get() > 0)
+        run.with_timeline(|it| system_verdict(it.world())).filter(|_| move_count.get() > 0)
     });
     effect(move |_| {
         let invitation =
@@ -117,29 +122,31 @@ fn render_stage() -> View {
             outlines: nodes.into_iter().map(|node| (node, tone)).collect(),
             ..play.overlay()
         };
-        session.staging.update(|staging| staging.overlay = overlay);
+        setup.update_staging(|staging| staging.overlay = overlay);
     });
-    let is_idle = Memo::new(move |_| session.view().in_flight.iter().all(|message| message.caught.is_some()));
-    effect(move |_| session.speed.set(Speed::Scaled(if is_idle.get() { IDLE_SPEED } else { MESSAGE_SPEED })));
+    let is_idle = Memo::new(move |_| run.view().in_flight.iter().all(|message| message.caught.is_some()));
+    effect(move |_| {
+        playback.set_speed(Speed::Scaled(if is_idle.get() { IDLE_SPEED } else { MESSAGE_SPEED }))
+    });
     // With reduced motion, the cluster only runs for as long as it takes to react to a move.
-    let reduced_motion = use_media_query("(prefers-reduced-motion: reduce)");
-    session.playing.set(!reduced_motion.get_untracked());
+    playback.set_playing(!untrack(|| playback.reduces_motion()));
     effect(move |settled: Option<usize>| {
         let (settled, count) = (settled.unwrap_or(0), move_count.get());
         let is_settled = is_idle.get() && verdict.get().is_some_and(|verdict| verdict.tone != Tone::Warn);
-        if is_settled && count != settled && reduced_motion.get() {
-            session.playing.set(false);
+        if is_settled && count != settled && playback.reduces_motion() {
+            playback.set_playing(false);
         }
         if is_settled { count } else { settled }
     });
 
-    let label = move || if session.playing.get() { tr!("Pause") } else { tr!("Play") };
+    let label = move || if playback.is_playing() { tr!("Pause") } else { tr!("Play") };
     // Announcing every heartbeat would drown out the page, so only remarks and verdicts are spoken.
-    let announcement = move || session.remark.get().map(|it| it.text).or_else(|| Some(verdict.get()?.text));
+    let announcement =
+        move || effects.remark().map(|it| it.text.clone()).or_else(|| Some(verdict.get()?.text));
     view! {
         <Stage bar=false/>
-        <button type="button" class="btn square quiet live-toggle" aria-label=label title=label on:click=move |_| session.toggle()>
-            {move || if session.playing.get() { Icon::Pause } else { Icon::Play }.view()}
+        <button type="button" class="btn square quiet live-toggle" aria-label=label title=label on:click=move |_| playback.toggle()>
+            {move || if playback.is_playing() { Icon::Pause } else { Icon::Play }.view()}
         </button>
         <div class="sr" aria-live="polite" aria-atomic="true">{announcement}</div>
     }

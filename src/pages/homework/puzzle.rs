@@ -11,10 +11,11 @@ use crate::api;
 use crate::lesson::{self, AssignedPane};
 use crate::platform::page_url::PageUrl;
 use crate::platform::prerender;
-use crate::session::{Feature, Pane, SessionError, StartupOptions, use_session};
+use crate::session::{Feature, StartupOptions, use_current_lesson, use_startup, use_view_mode};
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::{Icon, LazyPane, ThemeButton, lazy_from};
 use crate::ui::*;
+use crate::workbench::Pane;
 
 /// The state shared by the components of the page.
 struct Assigned {
@@ -32,9 +33,10 @@ pub fn view(mut url: PageUrl, assignment: Assignment, item: Item, student: Stude
         // The workbench has a model checker, which would give the answer away.
         url.restrictions.hidden.extend([Feature::Hints, Feature::Details]);
     }
-    let session = shell::start_session(&url);
-    session.set_details(false);
-    api::install(session);
+    shell::start_session(&url);
+    let (startup, mode) = (use_startup(), use_view_mode());
+    mode.set_details(false);
+    api::install();
     lazy_from(tr!("The puzzle"), move || {
         let (assignment, item, student) = (assignment.clone(), item.clone(), student.clone());
         Box::pin(async move {
@@ -43,7 +45,7 @@ pub fn view(mut url: PageUrl, assignment: Assignment, item: Item, student: Stude
                 None => lesson::read("puzzles", item.slug()).await?,
             };
             lesson::fetch_code(&puzzle, LessonPart::Steps).await?;
-            session.fetch_protocols(&puzzle.protocol).await.map_err(|SessionError(reason)| reason)?;
+            startup.fetch_protocols(&puzzle.protocol).await?;
             prerender::hand_over();
             let assigned = Rc::new(Assigned { assignment, item, student, puzzle });
             Ok(Rc::new(move || untrack(|| player(assigned.clone()))) as LazyPane)
@@ -63,9 +65,9 @@ fn player(assigned: Rc<Assigned>) -> View {
     let was_saved = saved.is_some_and(|it| {
         it.language != assigned.puzzle.lang || assigned.grade(&it).outcome == Outcome::Solved
     });
-    let (is_saved, lesson) = (RwSignal::new(false), use_session().lesson);
+    let (is_saved, lesson) = (RwSignal::new(false), use_current_lesson());
     // A winning move is saved before it plays out, but the badge mustn't give away its outcome.
-    let is_met = move || lesson.with(|it| it.as_ref().is_some_and(|it| it.goals.iter().all(|goal| goal.met)));
+    let is_met = move || lesson.status().is_some_and(|it| it.goals.iter().all(|goal| goal.met));
     let has_badge = Memo::new(move |_| was_saved || is_saved.get() && is_met());
     let problem = RwSignal::new(None::<String>);
     let shared = assigned.clone();

@@ -11,10 +11,11 @@ use crate::api;
 use crate::lesson::{self, ReviewPane};
 use crate::platform::page_url::PageUrl;
 use crate::platform::prerender;
-use crate::session::{Feature, Pane, SessionError, StartupOptions, use_session};
+use crate::session::{Feature, StartupOptions, use_playback, use_run, use_startup, use_view_mode};
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::{LazyPane, ThemeButton, lazy_from};
 use crate::ui::*;
+use crate::workbench::Pane;
 
 /// An answer that has been replayed against its student's variant.
 struct Replayed {
@@ -30,9 +31,10 @@ pub fn view(mut url: PageUrl, review: Review) -> View {
     url.startup = StartupOptions::default();
     // A tap on the stage would otherwise change the run that the mark describes.
     url.restrictions.locked.push(Feature::Faults);
-    let session = shell::start_session(&url);
-    session.set_details(false);
-    api::install(session);
+    shell::start_session(&url);
+    let (startup, mode) = (use_startup(), use_view_mode());
+    mode.set_details(false);
+    api::install();
     // The browser doesn't load another student's link by itself, because only the fragment differs.
     on_window(leptos::ev::hashchange, |_| _ = window().location().reload());
     lazy_from(tr!("The puzzle"), move || {
@@ -45,7 +47,7 @@ pub fn view(mut url: PageUrl, review: Review) -> View {
                 lesson::read_json(&answer.lesson_url(item.slug())).await?
             };
             lesson::fetch_code(&lesson, LessonPart::Steps).await?;
-            session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(reason)| reason)?;
+            startup.fetch_protocols(&lesson.protocol).await?;
             let (variant, mark) = (
                 student_puzzle(&lesson, &student, answer.hints),
                 grade_puzzle(&lesson, &item, &student, &answer),
@@ -93,14 +95,11 @@ fn header(Replayed { student, variant, mark, .. }: &Replayed) -> View {
 
 /// Renders the reason for the mark, and a button for each move that shows the run just after it.
 fn result(Replayed { mark, moves, .. }: &Replayed) -> View {
-    let session = use_session();
+    let (run, playback) = (use_run(), use_playback());
     let ends: Vec<u32> = moves.iter().map(|it| it.end).collect();
-    let current = Memo::new(move |_| ends.iter().rposition(|end| *end <= session.cursor()));
+    let current = Memo::new(move |_| ends.iter().rposition(|end| *end <= run.cursor()));
     let item = |(index, PlayedMove { label, end }): (usize, PlayedMove)| {
-        let show = move |_| {
-            session.pause();
-            session.seek(end);
-        };
+        let show = move |_| playback.pause_at(end);
         let is_current = move || (current.get() == Some(index)).then_some("step");
         view! { <li><button type="button" aria-current=is_current on:click=show>{label}</button></li> }
     };

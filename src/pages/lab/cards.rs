@@ -12,7 +12,7 @@ use super::markdown;
 use super::run_player::JudgedRun;
 use super::workspace::{Judging, Workspace};
 use crate::platform::lab::way_back;
-use crate::session::{Feature, Session, SessionError};
+use crate::session::{CurrentRun, Feature, SessionError, use_editor, use_playback, use_run, use_view_mode};
 use crate::shell::CompactTransport;
 use crate::ui::widgets::reveal;
 use crate::ui::*;
@@ -21,13 +21,14 @@ use crate::ui::*;
 const MAX_OUTPUT_LINES: usize = 3;
 
 pub fn view(workspace: Workspace) -> View {
-    let (session, player) = (workspace.session, workspace.player);
+    let (run, mode) = (use_run(), use_view_mode());
+    let player = workspace.player;
     let has_passed = Memo::new(move |_| {
         workspace
             .judging
             .with(|judging| matches!(judging, Judging::Done(report, _) if report.verdict == Verdict::Passed))
     });
-    let is_loaded = Memo::new(move |_| session.is_loaded());
+    let is_loaded = Memo::new(move |_| run.is_loaded());
     let card = move || match player.judged.get() {
         Some(JudgedRun::Failing(failure)) => explanation(workspace, &failure),
         Some(JudgedRun::Passing(example)) => success(workspace, &example.steps),
@@ -39,7 +40,7 @@ pub fn view(workspace: Workspace) -> View {
     };
     let position = Memo::new(move |_| player.position());
     view! {
-        <Show when=move || session.is_simplified()>
+        <Show when=move || !mode.shows_details()>
             {card}
             <div class="lab-transport">
                 <CompactTransport always=true/>
@@ -51,7 +52,7 @@ pub fn view(workspace: Workspace) -> View {
 
 /// Renders the steps of the judge's run as buttons that seek to them, and marks the one at index `cause`.
 fn step_list(workspace: Workspace, steps: &[Step], cause: Option<usize>) -> View {
-    let session = workspace.session;
+    let playback = use_playback();
     let current = Memo::new(move |_| workspace.player.position().map_or(0, |(step, _)| step));
     effect(move |_| {
         current.track();
@@ -59,10 +60,7 @@ fn step_list(workspace: Workspace, steps: &[Step], cause: Option<usize>) -> View
     });
     let step = |(step, number): (&Step, usize)| {
         let event = step.event;
-        let seek = move |_| {
-            session.pause();
-            session.seek(event);
-        };
+        let seek = move |_| playback.pause_at(event);
         view! {
             <li class=if cause == Some(number - 1) { "lab-cause" } else { "" }>
                 <button type="button" aria-current=move || (current.get() == number).then_some("step") on:click=seek>
@@ -75,7 +73,6 @@ fn step_list(workspace: Workspace, steps: &[Step], cause: Option<usize>) -> View
 }
 
 fn explanation(workspace: Workspace, failure: &Failure) -> View {
-    let session = workspace.session;
     // The banner has room only for the first sentence, and can't show code.
     let detail = (failure.cause.is_some() || failure.headline.contains(". ")).then_some(&failure.headline);
     let waiting = (!failure.waiting.is_empty()).then(|| {
@@ -93,7 +90,7 @@ fn explanation(workspace: Workspace, failure: &Failure) -> View {
             {step_list(workspace, &failure.steps, failure.cause)}
             {conclusion.map(|text| view! { <p>{markdown::sentence(text)}</p> })}
             {waiting}
-            {move || output(session)}
+            {output}
         </section>
     }
 }
@@ -138,9 +135,9 @@ fn success(workspace: Workspace, steps: &[Step]) -> View {
 
 /// Renders the form that sends a client request to a node.
 fn requests(workspace: Workspace) -> View {
-    let session = workspace.session;
+    let (run, playback, editor) = (use_run(), use_playback(), use_editor());
     let targets = Memo::new(move |_| {
-        let view = session.view();
+        let view = run.view();
         let nodes = view.nodes.iter().filter(|node| !node.operations.is_empty());
         nodes.map(|node| (node.node, node.id.clone())).collect::<Vec<_>>()
     });
@@ -154,15 +151,15 @@ fn requests(workspace: Workspace) -> View {
             .or(targets.first())
             .map(|(node, _)| *node)
     });
-    let examples = Memo::new(move |_| examples(session, node.get()));
+    let examples = Memo::new(move |_| examples(run, node.get()));
     effect(move |_| text.set(examples.get().first().cloned().unwrap_or_default()));
     let send = move |event: SubmitEvent| {
         event.prevent_default();
         let (Some(node), request) = (node.get_untracked(), text.get_untracked()) else { return };
         workspace.with_current_run(move || {
-            let result = session.act(Action::Invoke(node, request.trim().to_owned()));
+            let result = editor.act(Action::Invoke(node, request.trim().to_owned()));
             error.set(result.err().map(|SessionError(reason)| reason));
-            session.play();
+            playback.play();
         });
     };
     let option = move |(id, name): (NodeId, String)| {
@@ -193,14 +190,14 @@ fn requests(workspace: Workspace) -> View {
             {move || workspace.player.error.get().map(|error| view! {
                 <p class="lab-result failed" role="alert">{markdown::sentence(&error.to_string())}</p>
             })}
-            {move || output(session)}
+            {output}
             <p class="lab-aside">{move || status(workspace)}</p>
         </section>
     }
 }
 
-fn examples(session: Session, node: Option<NodeId>) -> Vec<String> {
-    let forms = node.and_then(|node| session.with_timeline(|timeline| timeline.world().forms(node)));
+fn examples(run: CurrentRun, node: Option<NodeId>) -> Vec<String> {
+    let forms = node.and_then(|node| run.with_timeline(|timeline| timeline.world().forms(node)));
     forms.unwrap_or_default().into_iter().map(|OpForm { example, .. }| example).collect()
 }
 
@@ -211,7 +208,7 @@ fn last_failure(workspace: Workspace) -> Option<Rc<Failure>> {
 
 /// Describes the latest request and its reply, or else how to inject faults. Reactive.
 fn status(workspace: Workspace) -> View {
-    let Some(operation) = workspace.session.history().pop() else {
+    let Some(operation) = workspace.run.with_timeline(|it| it.world().history().pop()).flatten() else {
         return workspace
             .allows(Feature::Faults)
             .then_some(tr!("Tap a message to catch it, crash a node, or swipe to split the network."))
@@ -223,8 +220,9 @@ fn status(workspace: Workspace) -> View {
 }
 
 /// Renders the latest output of `console.log` up to the cursor. Reactive.
-fn output(session: Session) -> Option<View> {
-    let lines = session.with_timeline(|timeline| {
+fn output() -> Option<View> {
+    let run = use_run();
+    let lines = run.with_timeline(|timeline| {
         let logs = timeline.annotations().filter_map(|record| match &record.annotation {
             Annotation::Log(line) => Some((record.node, line)),
             _ => None,

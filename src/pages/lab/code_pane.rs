@@ -127,7 +127,7 @@ fn footer(workspace: Workspace) -> View {
     let press = move |_| {
         if is_running.get_untracked() {
             workspace.stop_judging();
-            workspace.session.announce(tr!("Canceled."));
+            announce(tr!("Canceled."));
         } else {
             workspace.start_judging();
         }

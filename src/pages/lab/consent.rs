@@ -9,7 +9,7 @@ use wasm_bindgen::JsValue;
 use super::on_linked_run;
 use super::run_player::RunPlayer;
 use crate::platform::worker::LabError;
-use crate::session::{Feature, Session};
+use crate::session::{Feature, use_restrictions, use_run, use_stage_setup};
 use crate::ui::*;
 
 /// Renders all the code in `run`, with an explanation of what it can do. None of it is executed.
@@ -32,12 +32,13 @@ pub fn clear_fragment() {
 }
 
 /// Renders an embedded run: its code with a button that runs it, and from then on `player`.
-pub fn embedded(session: Session, run: Option<Run>, player: impl Fn() -> View + 'static) -> View {
+pub fn embedded(run: Option<Run>, player: impl Fn() -> View + 'static) -> View {
+    let current = use_run();
     let (offered, error) = (RwSignal::new(run.map(Rc::new)), RwSignal::new(None::<String>));
-    let run_player = RunPlayer::new(session);
+    let run_player = RunPlayer::new();
     on_linked_run(move |run| offered.set(Some(Rc::new(run))));
-    if session.restrictions.with_value(|restrictions| restrictions.disables(Feature::Faults)) {
-        session.config.update(|config| *config = config.clone().read_only());
+    if use_restrictions().disables(Feature::Faults) {
+        use_stage_setup().update_config(|config| *config = config.clone().read_only());
     }
     let accept = move |run: Rc<Run>| {
         run_player.rehearse(Run::clone(&run), move |result| match result {
@@ -49,7 +50,7 @@ pub fn embedded(session: Session, run: Option<Run>, player: impl Fn() -> View + 
             Err(LabError::Other(reason)) => error.set(Some(tr!("The run cannot be opened: {reason}."))),
         });
     };
-    let is_loaded = Memo::new(move |_| session.is_loaded());
+    let is_loaded = Memo::new(move |_| current.is_loaded());
     let render = move || match offered.get() {
         Some(run) => view! {
             <main class="lab-embed">

@@ -4,13 +4,14 @@ use super::panels::Panel;
 use super::workspace::Workspace;
 use crate::platform::lab::way_back;
 use crate::platform::location::query_parameter;
-use crate::session::{Feature, Pane};
+use crate::session::{Feature, use_view_mode};
 use crate::shell::Sheet;
 use crate::ui::widgets::{Icon, ThemeButton};
 use crate::ui::*;
+use crate::workbench::Pane;
 
 pub fn view(workspace: Workspace, sheet: RwSignal<Option<Sheet>>) -> View {
-    let session = workspace.session;
+    let mode = use_view_mode();
     let title = workspace.exercise.with_untracked(|exercise| translate(&exercise.title).to_owned());
     let title = workspace.builtin.map_or(title.clone(), |builtin| format!("{}. {title}", builtin.number));
     let (back, back_label) = match way_back() {
@@ -48,8 +49,8 @@ pub fn view(workspace: Workspace, sheet: RwSignal<Option<Sheet>>) -> View {
             })}
             <button
                 type="button" class="btn quiet details" aria-label=tr!("Details")
-                aria-pressed=move || session.details.get().to_string()
-                on:click=move |_| session.set_details(!session.details.get_untracked())
+                aria-pressed=move || mode.shows_details().to_string()
+                on:click=move |_| mode.set_details(!untrack(|| mode.shows_details()))
             >
                 {Icon::Sliders.view()}<span class="word">{tr!("Details")}</span>
             </button>
@@ -59,7 +60,7 @@ pub fn view(workspace: Workspace, sheet: RwSignal<Option<Sheet>>) -> View {
 }
 
 fn tabs(workspace: Workspace) -> View {
-    let pane = workspace.session.pane;
+    let pane = workspace.panes.visible;
     // This must match the breakpoint in `lab.css`.
     let is_phone = use_media_query("(max-width: 699px)");
     let shows_code = Memo::new(move |_| is_phone.get() && pane.get() != Pane::Stage);

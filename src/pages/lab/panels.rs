@@ -9,8 +9,8 @@ use leptos::ev::KeyboardEvent;
 
 use super::workspace::Workspace;
 use super::{consent, markdown, task};
-use crate::session::Pane;
 use crate::ui::*;
+use crate::workbench::Pane;
 
 /// A panel over the stage.
 #[derive(Clone, PartialEq)]
@@ -71,7 +71,7 @@ fn solution(workspace: Workspace) -> View {
         if is_revealed.get_untracked() {
             workspace.replace_draft(source, tr!("The reference solution replaced your draft."));
             workspace.close_panel();
-            workspace.session.pane.set(Pane::Lesson);
+            workspace.panes.visible.set(Pane::Lesson);
         } else {
             workspace.work.update(|work| work.saw_solution = true);
         }

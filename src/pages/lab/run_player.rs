@@ -13,7 +13,11 @@ use faultline_sim::{EventKind, InFlightMessage, Loss, Run, Timeline, VerdictView
 
 use crate::platform::exchange::use_exchange;
 use crate::platform::worker::{LabError, LabWorker, empty_run, interpreter};
-use crate::session::{Feature, Flow, Session, SessionError, Severity, Speed, progress};
+use crate::session::{
+    CurrentRun, Feature, Flow, Navigator, Playback, RunEditor, SessionError, Speed, StageSetup, ViewMode,
+    progress, use_controller, use_editor, use_navigator, use_playback, use_restrictions, use_run,
+    use_stage_setup, use_view_mode,
+};
 use crate::stage::FreePlay;
 use crate::ui::widgets::editor::{Highlight, HighlightStyle};
 use crate::ui::*;
@@ -67,7 +71,12 @@ type DropMarker = (InFlightMessage, f64, Loss);
 /// A copyable handle to the run on the stage.
 #[derive(Clone, Copy)]
 pub struct RunPlayer {
-    session: Session,
+    run: CurrentRun,
+    navigator: Navigator,
+    playback: Playback,
+    editor: RunEditor,
+    mode: ViewMode,
+    setup: StageSetup,
     /// The code that the stage is running.
     pub source: Memo<Option<Rc<str>>>,
     /// The error that the code has run into by the cursor, if any.
@@ -75,6 +84,7 @@ pub struct RunPlayer {
     /// The judge's run while it is on the stage, which ends when the learner intervenes.
     pub judged: Memo<Option<JudgedRun>>,
     last_judged: RwSignal<Option<JudgedRun>>,
+    pacing: StoredValue<Pacing>,
     /// The position of guided playback, with the cursor that it belongs to.
     playhead: StoredValue<(Playhead, u32)>,
     /// The learner's own moves, unless the URL disables faults.
@@ -83,21 +93,28 @@ pub struct RunPlayer {
 }
 
 impl RunPlayer {
-    pub fn new(session: Session) -> RunPlayer {
-        let revision = Memo::new(move |_| session.events_revision());
+    pub fn new() -> RunPlayer {
+        let (run, navigator, playback) = (use_run(), use_navigator(), use_playback());
+        let (mode, setup) = (use_view_mode(), use_stage_setup());
+        let revision = Memo::new(move |_| run.events_revision());
         let scenario = Memo::new(move |_| {
             revision.track();
-            untrack(|| session.scenario())
+            untrack(|| run.scenario())
         });
         let last_judged = RwSignal::new(None::<JudgedRun>);
-        let has_faults = !session.restrictions.with_value(|limits| limits.disables(Feature::Faults));
+        let has_faults = !use_restrictions().disables(Feature::Faults);
         let player = RunPlayer {
-            session,
+            run,
+            navigator,
+            playback,
+            editor: use_editor(),
+            mode,
+            setup,
             source: Memo::new(move |_| {
                 Some(Config::from_scenario(scenario.read().as_ref().as_ref()?)?.source)
             }),
             error: Memo::new(move |_| {
-                let (_, error) = session.with_timeline(|timeline| inspect::error(timeline.world()))??;
+                let (_, error) = run.with_timeline(|timeline| inspect::error(timeline.world()))??;
                 Some(error)
             }),
             judged: Memo::new(move |_| {
@@ -106,39 +123,34 @@ impl RunPlayer {
                     *timeline.scenario() == run.scenario && timeline.interventions() == run.interventions
                 };
                 last_judged.get().filter(|judged| {
-                    untrack(|| session.with_timeline(|timeline| is_shown(judged.run(), timeline)))
-                        == Some(true)
+                    untrack(|| run.with_timeline(|timeline| is_shown(judged.run(), timeline))) == Some(true)
                 })
             }),
             last_judged,
+            pacing: StoredValue::new(Pacing::default()),
             playhead: StoredValue::new((Playhead::default(), 0)),
-            free_play: has_faults.then(|| FreePlay::new(session, |_| true)),
+            free_play: has_faults.then(|| FreePlay::new(|_| true)),
             worker: LabWorker::new(),
         };
-        session.speed.set(Speed::Guided);
-        session.on_input(move |input| player.handle(&input));
-        session.on_tap(move |target| {
-            untrack(|| player.free_play())
-                .zip(target.on_stage())
-                .is_some_and(|(play, target)| play.tap(target))
+        playback.set_speed(Speed::Guided);
+        let on_tap = move |target| untrack(|| player.free_play()).is_some_and(|play| play.tap(target));
+        use_controller().attach(move |input| player.handle(&input), on_tap);
+        effect(move |_| navigator.set_end_cursor(player.judged.get().as_ref().map(JudgedRun::last_event)));
+        setup.set_view_filter(|timeline, view| {
+            inspect::show_crashes(timeline.world(), timeline.events(), view)
         });
-        effect(move |_| {
-            session.end_cursor.set_value(player.judged.get().as_ref().map(JudgedRun::last_event))
-        });
-        session
-            .filter_views(|timeline, view| inspect::show_crashes(timeline.world(), timeline.events(), view));
         // The stage's own markers expire, but here a drop is often the cause of everything that follows.
-        let drops = Memo::new(move |_| session.with_timeline(inspect::outstanding_drops).unwrap_or_default());
+        let drops = Memo::new(move |_| run.with_timeline(inspect::outstanding_drops).unwrap_or_default());
         let markers = Memo::new(move |_| {
             revision.track();
-            let marker = |event: &u32| untrack(|| session.with_timeline(|it| drop_marker(it, *event)))?;
-            let count = if session.is_simplified() { MAX_MARKED_DROPS } else { 0 };
+            let marker = |event: &u32| untrack(|| run.with_timeline(|it| drop_marker(it, *event)))?;
+            let count = if mode.shows_details() { 0 } else { MAX_MARKED_DROPS };
             drops.get().iter().take(count).filter_map(marker).collect::<Vec<_>>()
         });
         let overlay = Memo::new(move |_| Overlay { lost: markers.get(), ..player.overlay() });
         effect(move |_| {
             let overlay = overlay.get();
-            session.staging.update(|staging| staging.overlay = overlay);
+            setup.update_staging(|staging| staging.overlay = overlay);
         });
         use_exchange().ready(move || player.arrange());
         player
@@ -146,7 +158,7 @@ impl RunPlayer {
 
     /// Returns the learner's moves while the stage has handles. They would distract from the judge's run. Reactive.
     fn free_play(self) -> Option<FreePlay> {
-        self.free_play.filter(|_| self.session.is_simplified() && self.judged.with(Option::is_none))
+        self.free_play.filter(|_| !self.mode.shows_details() && self.judged.with(Option::is_none))
     }
 
     /// Tries `run` in the worker. If `on_done` receives `Ok`, it is safe to [open](RunPlayer::open).
@@ -175,7 +187,7 @@ impl RunPlayer {
     pub fn show_failure(self, failure: Rc<Failure>) {
         self.with_interpreter(move || {
             self.play(JudgedRun::Failing(failure.clone()))?;
-            self.session.announce(failure.headline.clone());
+            announce(failure.headline.clone());
             Ok(())
         });
     }
@@ -187,7 +199,7 @@ impl RunPlayer {
                 Some(example) => self.play(JudgedRun::Passing(Rc::new(example)))?,
                 None => self.restore(&empty_run(exercise.scenario(&source)))?,
             }
-            self.session.announce(tr!("Your code survived every stage."));
+            announce(tr!("Your code survived every stage."));
             Ok(())
         });
     }
@@ -197,39 +209,38 @@ impl RunPlayer {
         widgets::spawn_eager(Box::pin(async move {
             let installed = interpreter::install().await.map_err(SessionError);
             if let Err(SessionError(reason)) = installed.and_then(|()| open()) {
-                self.session.notify(Severity::Warning, tr!("The run cannot be opened: {reason}."));
+                notify(Severity::Warning, tr!("The run cannot be opened: {reason}."));
             }
         }));
     }
 
     fn restore(self, run: &Run) -> Result<(), SessionError> {
-        self.session.restore(run)?;
+        self.editor.restore(run)?;
         self.last_judged.set(None);
-        self.session.set_pacing(Pacing { time_scale: FREE_PLAY_TIME_SCALE, ..Pacing::default() });
+        self.pacing.set_value(Pacing { time_scale: FREE_PLAY_TIME_SCALE, ..Pacing::default() });
         self.arrange();
         Ok(())
     }
 
     /// Plays a run from its start. With reduced motion, shows its end instead.
     fn play(self, judged: JudgedRun) -> Result<(), SessionError> {
-        let (session, end) = (self.session, judged.last_event());
+        let end = judged.last_event();
         self.restore(&Run { cursor: 0, ..judged.run().clone() })?;
         let pacing =
             |timeline: &Timeline| Pacing::new(PlaybackMode::Single, timeline, Some(end), &Labels::default());
-        session.set_pacing(untrack(|| session.with_timeline(pacing)).unwrap_or_default());
+        self.pacing.set_value(untrack(|| self.run.with_timeline(pacing)).unwrap_or_default());
         self.last_judged.set(Some(judged));
-        if session.reduced_motion.get_untracked() {
-            session.step_by(end);
+        if untrack(|| self.playback.reduces_motion()) {
+            self.navigator.step_by(end);
         } else {
-            session.play();
+            self.playback.play();
         }
         Ok(())
     }
 
     /// Lays out the stage for the current run, with room for everything that happens in it.
     fn arrange(self) {
-        let session = self.session;
-        session.start_cursor.set(0);
+        self.navigator.set_start_cursor(0);
         self.playhead.set_value((Playhead::default(), 0));
         let plan = |timeline: &Timeline| {
             let topology = Config::from_scenario(timeline.scenario()).map(|config| config.topology);
@@ -241,30 +252,28 @@ impl RunPlayer {
             };
             (arrangement, requirements(timeline))
         };
-        let Some(plan) = untrack(|| session.with_timeline(plan)) else { return };
-        session.staging.update(|staging| (staging.arrangement, staging.requirements) = plan);
+        let Some(plan) = untrack(|| self.run.with_timeline(plan)) else { return };
+        self.setup.update_staging(|staging| (staging.arrangement, staging.requirements) = plan);
     }
 
     /// Drives guided playback, which stops at the end of the judge's run, and makes the learner's moves.
     fn handle(self, input: &Input) -> Flow {
-        let session = self.session;
-        let cursor = || untrack(|| session.with_timeline(Timeline::cursor)).unwrap_or_default();
+        let cursor = || untrack(|| self.run.with_timeline(Timeline::cursor)).unwrap_or_default();
         match *input {
             Input::Tick(delta_ms) => {
                 let (mut playhead, expected) = self.playhead.get_value();
                 if expected != cursor() {
                     playhead = Playhead::default();
                 }
-                let tick =
-                    |timeline: &Timeline| playhead.tick(&session.pacing.read_value(), timeline, delta_ms);
-                match untrack(|| session.with_timeline(tick)).flatten() {
-                    Some(advance) => session.advance_guided(advance),
+                let tick = |timeline: &Timeline| playhead.tick(&self.pacing.read_value(), timeline, delta_ms);
+                match untrack(|| self.run.with_timeline(tick)).flatten() {
+                    Some(advance) => self.playback.advance_guided(advance),
                     None => self.finish(),
                 }
                 self.playhead.set_value((playhead, cursor()));
             }
-            Input::Event if session.end_cursor.get_value() == Some(cursor()) => {
-                session.pause();
+            Input::Event if self.navigator.end_cursor() == Some(cursor()) => {
+                self.playback.pause();
                 return Flow::Stop;
             }
             _ => {
@@ -278,19 +287,17 @@ impl RunPlayer {
 
     /// Stops playback when nothing visible is left to happen, skipping to the end of the judge's run.
     fn finish(self) {
-        self.session.pause();
-        if let Some(end) =
-            self.session.end_cursor.get_value().filter(|end| *end > untrack(|| self.session.cursor()))
-        {
-            self.session.seek(end);
+        self.playback.pause();
+        if let Some(end) = self.navigator.end_cursor().filter(|end| *end > untrack(|| self.run.cursor())) {
+            self.navigator.seek(end);
         }
     }
 
     /// Returns the banner, the outlines and the handles at the cursor. Reactive.
     fn overlay(self) -> Overlay {
-        let (session, view) = (self.session, self.session.view());
+        let view = self.run.view();
         let judged = self.judged.get();
-        let is_concluded = judged.as_ref().is_some_and(|judged| session.cursor() >= judged.last_step());
+        let is_concluded = judged.as_ref().is_some_and(|judged| self.run.cursor() >= judged.last_step());
         let (outcome, culprits) = match judged {
             Some(JudgedRun::Failing(failure)) => {
                 let culprits = if is_concluded { failure.nodes.clone() } else { vec![] };
@@ -307,14 +314,14 @@ impl RunPlayer {
         };
         let culprits = view.nodes.iter().filter(|node| culprits.contains(&node.id));
         // A search's run takes no time, so its messages move only when playback says that they are arriving.
-        session.display_time.track();
+        self.playback.time_us();
         let (playhead, expected) = &*self.playhead.read_value();
-        let is_following = *expected == session.cursor();
+        let is_following = *expected == self.run.cursor();
         Overlay {
-            banner: outcome.filter(|_| session.is_simplified()),
+            banner: outcome.filter(|_| !self.mode.shows_details()),
             outlines: culprits.map(|node| (node.node, Tone::Bad)).collect(),
             arriving: if is_following { playhead.arriving().to_vec() } else { vec![] },
-            paused: session.is_simplified()
+            paused: !self.mode.shows_details()
                 && !(is_following && playhead.is_past(view.time))
                 && self.is_scripted_now(),
             ..self.free_play().map(FreePlay::overlay).unwrap_or_default()
@@ -327,12 +334,12 @@ impl RunPlayer {
             let next = timeline.interventions().iter().find(|next| next.after == timeline.cursor());
             next.is_some_and(|next| next.at == timeline.world().now())
         };
-        self.session.with_timeline(is_scripted) == Some(true)
+        self.run.with_timeline(is_scripted) == Some(true)
     }
 
     /// Returns the number of steps of the judge's run that have happened, and the total. Reactive.
     pub fn position(self) -> Option<(usize, usize)> {
-        let (judged, cursor) = (self.judged.get()?, self.session.cursor());
+        let (judged, cursor) = (self.judged.get()?, self.run.cursor());
         Some((judged.steps().iter().filter(|step| step.event <= cursor).count(), judged.steps().len()))
     }
 
@@ -343,10 +350,10 @@ impl RunPlayer {
             last_line: last as usize,
             style,
         };
-        let concluded = self.judged.get().filter(|judged| self.session.cursor() >= judged.last_step());
-        let (handler, sender) = self.session.with_timeline(lines_at_cursor).flatten().unwrap_or_default();
+        let concluded = self.judged.get().filter(|judged| self.run.cursor() >= judged.last_step());
+        let (handler, sender) = self.run.with_timeline(lines_at_cursor).flatten().unwrap_or_default();
         let is_at_cause = |failure: &Failure| {
-            failure.cause.is_some_and(|step| failure.steps[step].event == self.session.cursor())
+            failure.cause.is_some_and(|step| failure.steps[step].event == self.run.cursor())
         };
         let blamed = match self.judged.get() {
             Some(JudgedRun::Failing(failure)) if concluded.is_some() || is_at_cause(&failure) => failure.line,
@@ -355,7 +362,7 @@ impl RunPlayer {
         // The events that trail an explanation aren't part of it.
         let handler = handler.filter(|_| {
             concluded.is_none_or(|judged| {
-                self.session.cursor() == judged.last_step() || self.session.cursor() > judged.last_event()
+                self.run.cursor() == judged.last_step() || self.run.cursor() > judged.last_event()
             })
         });
         let offending = blamed.or(sender).or(self.error.get().and_then(|error| error.line));

@@ -14,10 +14,13 @@ use super::run_player::RunPlayer;
 use crate::platform::draft::{Draft, WorkKey};
 use crate::platform::location::query_parameter;
 use crate::platform::worker::{LabError, LabWorker, empty_run};
-use crate::session::{Feature, Pane, Session};
+use crate::session::{
+    CurrentRun, Feature, Playback, Restrictions, use_playback, use_restrictions, use_run, use_view_mode,
+};
 use crate::ui::widgets::editor::{Diagnostic, Editor, Severity};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
+use crate::workbench::{Pane, Panes, use_panes};
 
 /// The pause in typing after which the code is checked for errors.
 const CHECK_DELAY_MS: u32 = 700;
@@ -40,7 +43,10 @@ handle! {
 
 /// The state behind a [`Workspace`].
 pub struct WorkspaceSignals {
-    pub session: Session,
+    pub run: CurrentRun,
+    pub playback: Playback,
+    pub panes: Panes,
+    pub restrictions: Restrictions,
     pub player: RunPlayer,
     pub editor: Editor,
     /// The exercise. Only the blank page's ever changes, along with its workload.
@@ -67,7 +73,8 @@ pub struct WorkspaceSignals {
 
 impl Workspace {
     /// Restores the saved work on the exercise at `lab/<page>/`.
-    pub fn new(session: Session, page: &str, exercise: Exercise, has_linked_run: bool) -> Workspace {
+    pub fn new(page: &str, exercise: Exercise, has_linked_run: bool) -> Workspace {
+        let (playback, mode) = (use_playback(), use_view_mode());
         let slug = if page == CUSTOM { format!("{CUSTOM}/{}", exercise.slug) } else { page.to_owned() };
         let owner = query_parameter("owner");
         let is_review = has_linked_run && owner.is_none() && query_parameter("student").is_some();
@@ -76,8 +83,11 @@ impl Workspace {
         let chosen = work.workload.as_deref().filter(|_| page == BLANK);
         let exercise = chosen.and_then(|workload| exercise::blank(Some(workload))).unwrap_or(exercise);
         let workspace = Workspace::from_signals(WorkspaceSignals {
-            session,
-            player: RunPlayer::new(session),
+            run: use_run(),
+            playback,
+            panes: use_panes(),
+            restrictions: use_restrictions(),
+            player: RunPlayer::new(),
             editor: Editor::new(work.draft.as_ref().unwrap_or(&exercise.starter)),
             exercise: RwSignal::new(exercise),
             builtin: exercise::builtin(page),
@@ -100,12 +110,12 @@ impl Workspace {
         effect(move |_| workspace.editor.highlights.set(highlights.get()));
         // Neither playback nor the workbench is of any use without the stage.
         effect(move |_| {
-            if session.playing.get() {
+            if playback.is_playing() {
                 workspace.uncover_stage();
             }
         });
         effect(move |_| {
-            if session.details.get() {
+            if mode.shows_details() {
                 workspace.uncover_stage();
             }
         });
@@ -115,7 +125,7 @@ impl Workspace {
 
     /// Returns `true` unless the URL hides or locks `feature`.
     pub fn allows(self, feature: Feature) -> bool {
-        !self.session.restrictions.with_value(|restrictions| restrictions.disables(feature))
+        !self.restrictions.disables(feature)
     }
 
     /// Returns `true` if the stage is running the code that is in the editor. Reactive.
@@ -145,7 +155,7 @@ impl Workspace {
             self.work.update(|work| work.set_aside(&draft));
             self.editor.replace(text);
             self.replacement.set(Some(message));
-            self.session.announce(message);
+            announce(message);
         }
     }
 
@@ -156,7 +166,7 @@ impl Workspace {
         let Some(earlier) = self.work.take_earlier(is_worth_keeping.then_some(&draft)) else { return };
         self.editor.replace(&earlier);
         self.replacement.set(None);
-        self.session.announce(tr!("Your earlier draft is back."));
+        announce(tr!("Your earlier draft is back."));
     }
 
     /// Switches the blank page to another workload. Starter code that hasn't been edited changes with it.
@@ -178,7 +188,7 @@ impl Workspace {
         }
         let run = self.new_run();
         self.player.rehearse(run.clone(), move |result| {
-            if self.report_problem(&run, result) && untrack(|| self.session.len()) == 0 {
+            if self.report_problem(&run, result) && untrack(|| self.run.len()) == 0 {
                 self.player.open(&run);
             }
         });
@@ -194,7 +204,7 @@ impl Workspace {
         self.stop_judging();
         self.start_run(move || {
             self.show(None);
-            self.session.play();
+            self.playback.play();
         });
     }
 
@@ -211,7 +221,7 @@ impl Workspace {
                 self.player.open(&run);
                 then();
             } else {
-                self.session.pane.set(Pane::Lesson);
+                self.panes.visible.set(Pane::Lesson);
             }
         });
     }
@@ -262,10 +272,10 @@ impl Workspace {
         self.is_trusted.set_value(true);
         self.pending_check.set_value(None);
         self.player.cancel_rehearsal();
-        self.session.pause();
+        self.playback.pause();
         self.problem.set(None);
         self.judging.set(Judging::Running(0.0, None));
-        self.session.announce(tr!("Trying to break your code…"));
+        announce(tr!("Trying to break your code…"));
         self.work.update(|work| work.tries += 1);
         let on_progress =
             move |fraction, report| self.judging.set(Judging::Running(fraction, Some(Rc::new(report))));
@@ -303,7 +313,7 @@ impl Workspace {
         }
         self.judging.set(Judging::Done(Rc::new(report), source));
         self.uncover_stage();
-        self.session.pane.set(Pane::Stage);
+        self.panes.visible.set(Pane::Stage);
     }
 
     /// Closes any panel but the question about shared code, which needs an answer.
@@ -318,10 +328,10 @@ impl Workspace {
             super::consent::clear_fragment();
         }
         if panel.is_some() {
-            self.session.pause();
+            self.playback.pause();
         }
         self.panel.set(panel);
-        self.session.pane.set(Pane::Stage);
+        self.panes.visible.set(Pane::Stage);
     }
 
     /// Closes the panel from a control inside it, which takes the focus with it.

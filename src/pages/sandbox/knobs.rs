@@ -5,14 +5,14 @@ use faultline_model::{Kind, KnobKind};
 use faultline_sim::Scenario;
 
 use super::Sandbox;
-use crate::session::{SessionError, use_session};
+use crate::session::{SessionError, use_run};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
 
 /// Renders the controls for the run's seed, cluster size and knobs.
 #[component]
 pub fn Knobs(sandbox: Sandbox, info: ProtocolInfo) -> impl IntoView {
-    let scenario = untrack(|| use_session().scenario()).unwrap_or_default();
+    let scenario = untrack(|| use_run().scenario()).unwrap_or_default();
     // A system has a knob for each of its settings, including the number of each component's machines.
     let is_system = info.knobs.iter().any(|info| info.knob.name.contains('.'));
     let own = catalog::describe_scenario(&scenario).ok().filter(|own| is_system && own.slug == info.slug);
@@ -68,8 +68,7 @@ fn group_knobs(knobs: Vec<KnobInfo>) -> Vec<(&'static str, Vec<KnobInfo>)> {
 
 /// Applies `change` to the scenario and, if anything changed, restarts the run and announces `description`.
 fn restart(sandbox: Sandbox, description: &str, change: impl FnOnce(&mut Scenario)) -> Result<(), String> {
-    let session = sandbox.player.session();
-    let Some(mut scenario) = untrack(|| session.scenario()) else {
+    let Some(mut scenario) = untrack(|| sandbox.run.scenario()) else {
         return Ok(());
     };
     let original = scenario.clone();
@@ -78,7 +77,7 @@ fn restart(sandbox: Sandbox, description: &str, change: impl FnOnce(&mut Scenari
         return Ok(());
     }
     sandbox.restart(&scenario).map_err(|SessionError(message)| message)?;
-    session.announce(tr!("{change}. The run has restarted.", change = description));
+    announce(tr!("{change}. The run has restarted.", change = description));
     Ok(())
 }
 
@@ -99,12 +98,12 @@ fn set_knob(sandbox: Sandbox, knob: &'static str, default: &str, value: String) 
 /// Renders the control that suits the knob's type.
 #[component]
 fn KnobField(sandbox: Sandbox, knob: KnobInfo) -> impl IntoView {
-    let session = use_session();
+    let run = use_run();
     let (name, description, default) = (knob.knob.name, knob.knob.description, knob.default.clone());
     let fallback = default.clone();
     let current = Memo::new(move |_| {
-        session.events_revision();
-        knob_override(session.scenario(), name).unwrap_or_else(|| fallback.clone())
+        run.events_revision();
+        knob_override(run.scenario(), name).unwrap_or_else(|| fallback.clone())
     });
     let error = RwSignal::new(String::new());
     let default_value = default.clone();
@@ -230,9 +229,9 @@ fn describe_range(kind: &KnobKind) -> String {
 
 #[component]
 fn SeedField(sandbox: Sandbox) -> impl IntoView {
-    let session = use_session();
+    let run = use_run();
     let error = RwSignal::new(String::new());
-    let seed = move || session.scenario().map(|scenario| scenario.seed.to_string()).unwrap_or_default();
+    let seed = move || run.scenario().map(|scenario| scenario.seed.to_string()).unwrap_or_default();
     let set_seed = move |seed: u64| {
         error.set(
             restart(sandbox, &tr!("Seed {seed}"), |scenario| {
@@ -272,11 +271,11 @@ fn SeedField(sandbox: Sandbox) -> impl IntoView {
 
 #[component]
 fn NodesField(sandbox: Sandbox) -> impl IntoView {
-    let session = use_session();
+    let run = use_run();
     let error = RwSignal::new(String::new());
     // A scenario with zero nodes uses the protocol's default cluster size.
-    let server_count = move || session.cast().of_kind(Kind::Server).count();
-    let nodes = move || match session.scenario().map_or(0, |scenario| scenario.nodes) {
+    let server_count = move || run.cast().of_kind(Kind::Server).count();
+    let nodes = move || match run.scenario().map_or(0, |scenario| scenario.nodes) {
         0 => server_count().to_string(),
         nodes => nodes.to_string(),
     };
@@ -311,11 +310,10 @@ fn NodesField(sandbox: Sandbox) -> impl IntoView {
 /// Explains that changing a knob restarts the run, and offers to restore the defaults.
 #[component]
 fn RestartNotice(sandbox: Sandbox) -> impl IntoView {
-    let (session, defaults) = (use_session(), sandbox.defaults);
+    let (run, defaults) = (use_run(), sandbox.defaults);
     let change_count = Memo::new(move |_| {
-        session.events_revision();
-        let (own, default) =
-            (session.scenario().unwrap_or_default().overrides, defaults.get_value().overrides);
+        run.events_revision();
+        let (own, default) = (run.scenario().unwrap_or_default().overrides, defaults.get_value().overrides);
         let removed = default.iter().filter(|(knob, _)| own.iter().all(|(other, _)| other != knob));
         removed.count() + own.iter().filter(|setting| !default.contains(setting)).count()
     });

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::platform::exchange::yield_to_browser;
 use crate::platform::visit::{self, Start};
-use crate::session::{Session, SessionError, Severity, Speed};
+use crate::session::{Navigator, Playback, RunEditor, SessionError, Speed, use_playback, use_run};
 use crate::ui::*;
 
 /// The key of the saved run. `scripts/visit.js` uses it too.
@@ -46,32 +46,33 @@ struct SavedBranch {
 
 /// Opens the run from before the page was reloaded or restarted, and returns it. If it can't be replayed, starts a
 /// new run with its settings. Returns `None` if there is nothing to open.
-pub async fn restore(session: Session) -> Option<SavedRun> {
+pub async fn restore(navigator: Navigator, playback: Playback, editor: RunEditor) -> Option<SavedRun> {
     let mut saved = visit::take::<SavedRun>(KEY).filter(|_| visit::start() != Start::Fresh)?;
     saved.decode();
     let scenario = saved.branches.first()?.run.as_ref()?.scenario.clone();
     catalog::fetch(&scenario.protocol).await.ok()?;
     match saved.replay(async || yield_to_browser().await).await {
         Ok(timeline) => {
-            session.open(timeline);
-            session.start_cursor.set(saved.start_cursor);
+            editor.open(timeline);
+            navigator.set_start_cursor(saved.start_cursor);
         }
         Err(SessionError(reason)) => {
-            session.notify(Severity::Warning, tr!("Your previous run couldn’t be restored: {reason}."));
-            session.load(scenario).ok()?;
+            notify(Severity::Warning, tr!("Your previous run couldn’t be restored: {reason}."));
+            editor.load(scenario).ok()?;
         }
     }
-    session.speed.set(Speed::parse(&saved.speed).unwrap_or_default());
+    playback.set_speed(Speed::parse(&saved.speed).unwrap_or_default());
     Some(saved)
 }
 
 /// Saves the session's run whenever it changes. `restored` is the result of [`restore`].
-pub fn keep(session: Session, restored: Option<SavedRun>) {
+pub fn keep(restored: Option<SavedRun>) {
+    let (run, playback) = (use_run(), use_playback());
     let saved = StoredValue::new(restored.unwrap_or_default());
     effect(move |_| {
         saved.update_value(|saved| {
-            (saved.start_cursor, saved.speed) = (session.start_cursor.get(), session.speed.get().to_param());
-            if session.with_timeline(|timeline| saved.record(timeline)).is_some() {
+            (saved.start_cursor, saved.speed) = (run.start_cursor(), playback.speed().to_param());
+            if run.with_timeline(|timeline| saved.record(timeline)).is_some() {
                 visit::save(KEY, saved);
             }
         });

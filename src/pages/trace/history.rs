@@ -121,7 +121,7 @@ pub fn settings(page: PageState) -> View {
 }
 
 /// Renders the verdict with its warnings and evidence.
-pub fn view(page: PageState, result: &HistoryResult) -> View {
+pub fn view(result: &HistoryResult) -> View {
     let HistoryResult { report, intervals, order, exercise } = result;
     let findings = &report.findings;
     let passed = match findings.verdict {
@@ -164,7 +164,7 @@ pub fn view(page: PageState, result: &HistoryResult) -> View {
             <section class="import-order">
                 <h2>{tr!("Order the operations yourself")}</h2>
                 <p>{tr!("Drag each point to the moment when the operation took effect.")}</p>
-                {ordering_exercise(page.session, history)}
+                {ordering_exercise(history)}
             </section>
         })}
     }

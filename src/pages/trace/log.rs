@@ -8,7 +8,7 @@ use faultline_trace::{Execution, LogFile, PRESETS, TestRun};
 use leptos::html::Div;
 
 use super::{PageState, test_run};
-use crate::session::{Session, Target};
+use crate::session::{Navigator, Selection, Target, use_navigator, use_run, use_selection};
 use crate::ui::*;
 use crate::workbench::checks::use_evidence;
 use crate::workbench::inspector::visible_rows;
@@ -18,12 +18,12 @@ use crate::workbench::spacetime::{Diagram, RunKind};
 const ROW_PX: f64 = 28.0;
 
 /// Renders the session's log, below the verdict if it records a test.
-pub fn view(page: PageState, summary: String, run: Option<Rc<TestRun>>) -> View {
-    let session = page.session;
+pub fn view(page: PageState, summary: String, test: Option<Rc<TestRun>>) -> View {
+    let (run, navigator, selection) = (use_run(), use_navigator(), use_selection());
     let query = RwSignal::new(String::new());
     let matches = Memo::new(move |_| {
         let query = query.get().to_lowercase();
-        session.with_timeline(|timeline| matching_events(timeline, &query)).unwrap_or_default()
+        run.with_timeline(|timeline| matching_events(timeline, &query)).unwrap_or_default()
     });
     let status = move || {
         if query.with(String::is_empty) {
@@ -36,11 +36,11 @@ pub fn view(page: PageState, summary: String, run: Option<Rc<TestRun>>) -> View 
     let on_key = move |event: leptos::ev::KeyboardEvent| {
         if event.key() == "Enter" {
             event.prevent_default();
-            let cursor = session.cursor();
+            let cursor = run.cursor();
             let next = matches.with_untracked(|matches| {
                 matches.iter().find(|event| **event > cursor).or(matches.first()).copied()
             });
-            next.into_iter().for_each(|next| select_event(session, next));
+            next.into_iter().for_each(|next| select_event(navigator, selection, next));
         }
     };
     let toolbar = view! {
@@ -50,19 +50,19 @@ pub fn view(page: PageState, summary: String, run: Option<Rc<TestRun>>) -> View 
                 on:input=move |event| query.set(event_target_value(&event)) on:keydown=on_key
             />
             <p role="status">{status}</p>
-            {run.is_none().then(|| pattern_editor(page, false))}
+            {test.is_none().then(|| pattern_editor(page, false))}
         </div>
     };
-    let kind = if run.is_some() { RunKind::Recording } else { RunKind::Log };
+    let kind = if test.is_some() { RunKind::Recording } else { RunKind::Log };
     let panes = view! {
         <div class="import-log" class:test-run={kind == RunKind::Recording}>
             <Diagram kind/>
-            {event_list(session, matches)}
+            {event_list(matches)}
         </div>
     };
-    match run {
-        Some(run) => {
-            view! { {test_run::verdict(session, run)} {panes} {test_run::current_event(session)} {toolbar} }
+    match test {
+        Some(test) => {
+            view! { {test_run::verdict(test)} {panes} {test_run::current_event()} {toolbar} }
         }
         None => view! { {toolbar} {panes} },
     }
@@ -78,13 +78,14 @@ fn matching_events(timeline: &Timeline, query: &str) -> Vec<u32> {
 }
 
 /// Selects an event and moves the cursor to it.
-pub fn select_event(session: Session, event: u32) {
-    session.selected.set(Some(Target::Event(event)));
-    session.seek(event);
+pub fn select_event(navigator: Navigator, selection: Selection, event: u32) {
+    selection.select(Some(Target::Event(event)));
+    navigator.seek(event);
 }
 
 /// Renders the matching events. Only the rows in view are in the DOM.
-fn event_list(session: Session, matches: Memo<Vec<u32>>) -> View {
+fn event_list(matches: Memo<Vec<u32>>) -> View {
+    let run = use_run();
     let viewport = NodeRef::<Div>::new();
     let ElementSize { height, .. } = use_element_size(viewport);
     let scroll_offset = RwSignal::new(0.0);
@@ -95,7 +96,7 @@ fn event_list(session: Session, matches: Memo<Vec<u32>>) -> View {
     };
     // Scroll to the event that is selected in the diagram.
     effect(move |_| {
-        let row = matches.with(|matches| matches.binary_search(&session.cursor()).ok());
+        let row = matches.with(|matches| matches.binary_search(&run.cursor()).ok());
         if let (Some(viewport), Some(row)) = (viewport.get(), row) {
             let (row_top, scroll_top, viewport_height) =
                 (row as f64 * ROW_PX, f64::from(viewport.scroll_top()), height.get());
@@ -113,25 +114,26 @@ fn event_list(session: Session, matches: Memo<Vec<u32>>) -> View {
     view! {
         <div class="log" node_ref=viewport on:scroll=on_scroll>
             <ol aria-label=tr!("Log lines") style:height=move || format!("{}px", count.get() as f64 * ROW_PX) style:--row=format!("{ROW_PX}px")>
-                <For each=move || visible_rows.get() key=|row| *row children=move |(row, event)| event_row(session, row, event)/>
+                <For each=move || visible_rows.get() key=|row| *row children=move |(row, event)| event_row(row, event)/>
             </ol>
         </div>
     }
 }
 
-fn event_row(session: Session, row: usize, event: u32) -> View {
-    let narration = untrack(|| session.narrate(event)).unwrap_or_default();
+fn event_row(row: usize, event: u32) -> View {
+    let (run, navigator, selection) = (use_run(), use_navigator(), use_selection());
+    let narration = untrack(|| run.narrate(event)).unwrap_or_default();
     let (host, text) = narration.text.split_once(": ").unwrap_or(("", &narration.text));
     let (host, text) = (host.to_owned(), text.to_owned());
-    let is_current = Memo::new(move |_| session.cursor() == event);
-    let is_highlighted = Memo::new(move |_| session.highlighted.get() == Some(Target::Event(event)));
-    let highlight = move |on: bool| session.highlighted.set(on.then_some(Target::Event(event)));
+    let is_current = Memo::new(move |_| run.cursor() == event);
+    let is_highlighted = Memo::new(move |_| selection.highlighted() == Some(Target::Event(event)));
+    let highlight = move |on: bool| selection.highlight(on.then_some(Target::Event(event)));
     let evidence = use_evidence();
     let in_violation = Memo::new(move |_| evidence.has_event(event));
     view! {
         <li style:--place=row.to_string() class:in-violation=in_violation class:highlighted=is_highlighted class:here=is_current>
             <button
-                type="button" aria-current=move || is_current.get().then_some("true") on:click=move |_| select_event(session, event)
+                type="button" aria-current=move || is_current.get().then_some("true") on:click=move |_| select_event(navigator, selection, event)
                 on:mouseenter=move |_| highlight(true) on:mouseleave=move |_| highlight(false)
             >
                 <span class="log-stamp">{narration.source.replace("line ", "")}</span>

@@ -196,11 +196,11 @@ impl PageState {
         }
         let timeline = timeline.unwrap_or_else(|| to_timeline(log));
         let cursor = timeline.cursor();
-        self.session.open(timeline);
-        self.session.selected.set((cursor > 0).then_some(Target::Event(cursor)));
+        self.editor.open(timeline);
+        self.selection.select((cursor > 0).then_some(Target::Event(cursor)));
         let cited = run.iter().flat_map(|run| &run.operations).flat_map(|operation| &operation.events);
         self.evidence.select(Some(Violation::from_events(cited.copied().collect())));
-        self.session.announce(run.as_ref().map_or(&summary, |run| &run.headline).clone());
+        announce(run.as_ref().map_or(&summary, |run| &run.headline).clone());
         self.content.set(Content::Log(summary, run.map(Rc::new)));
         Some(())
     }

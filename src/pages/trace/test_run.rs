@@ -6,11 +6,11 @@ use faultline_trace::TestRun;
 
 use super::log::select_event;
 use super::{capitalize, to_sentence, verdict_heading, with_code_spans};
-use crate::session::Session;
+use crate::session::{use_navigator, use_run, use_selection};
 use crate::ui::*;
 
 /// Renders the verdict, and the buttons that step through the operations that it cites.
-pub fn verdict(session: Session, run: Rc<TestRun>) -> View {
+pub fn verdict(run: Rc<TestRun>) -> View {
     let paragraph = |text: &String| view! { <p>{with_code_spans(&to_sentence(text))}</p> };
     view! {
         // A long explanation scrolls, so it must be reachable by keyboard.
@@ -18,18 +18,19 @@ pub fn verdict(session: Session, run: Rc<TestRun>) -> View {
             {verdict_heading(run.passed, capitalize(&run.headline))}
             {run.paragraphs.iter().map(paragraph).collect_view()}
         </section>
-        {(!run.operations.is_empty()).then(|| stepper(session, run.clone()))}
+        {(!run.operations.is_empty()).then(|| stepper(run.clone()))}
     }
 }
 
-fn stepper(session: Session, run: Rc<TestRun>) -> View {
+fn stepper(run: Rc<TestRun>) -> View {
+    let (navigator, selection) = (use_navigator(), use_selection());
     let (count, current) = (run.operations.len(), RwSignal::new(run.violation));
     let run = StoredValue::new(run);
     // Wrap around, so that neither button is ever disabled while it has the focus.
     let advance = move |steps: usize| {
         let index = (current.get_untracked() + steps) % count;
         current.set(index);
-        select_event(session, run.with_value(|run| run.operations[index].last_event()));
+        select_event(navigator, selection, run.with_value(|run| run.operations[index].last_event()));
     };
     let position = move || tr!("Operation {number} of {count}", number = current.get() + 1);
     let description = move || run.with_value(|run| run.operations[current.get()].description.clone());
@@ -47,7 +48,8 @@ fn stepper(session: Session, run: Rc<TestRun>) -> View {
 }
 
 /// Renders the full text of the event at the cursor, which the list may cut off.
-pub fn current_event(session: Session) -> View {
-    let text = move || session.narrate(session.cursor()).map(|narration| narration.text).unwrap_or_default();
+pub fn current_event() -> View {
+    let run = use_run();
+    let text = move || run.narrate(run.cursor()).map(|narration| narration.text).unwrap_or_default();
     view! { <p class="test-event">{text}</p> }
 }

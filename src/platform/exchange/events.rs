@@ -6,7 +6,7 @@ use faultline_sim::{Event, EventKind, Timeline, variant_name};
 
 use super::formats::ProgressFn;
 use super::yield_to_browser;
-use crate::session::Session;
+use crate::session::CurrentRun;
 use crate::ui::*;
 
 /// The column names.
@@ -16,10 +16,10 @@ const HEADER: [&str; 10] =
 const BATCH_ROWS: u32 = 2_000;
 
 /// Returns a CSV table with one row for each event on the current branch that hasn't been forgotten.
-pub async fn csv(session: Session, report: ProgressFn<'_>) -> Result<String, String> {
+pub async fn csv(run: CurrentRun, report: ProgressFn<'_>) -> Result<String, String> {
     let mut out = String::new();
     write_csv_row(&mut out, &HEADER);
-    let mut done = untrack(|| session.start());
+    let mut done = untrack(|| run.start());
     loop {
         let write_batch = |timeline: &Timeline| {
             let until = timeline.len().min(done + BATCH_ROWS);
@@ -27,7 +27,7 @@ pub async fn csv(session: Session, report: ProgressFn<'_>) -> Result<String, Str
             (until, timeline.len())
         };
         let total;
-        (done, total) = untrack(|| session.with_timeline(write_batch)).ok_or(tr!("no run is loaded yet"))?;
+        (done, total) = untrack(|| run.with_timeline(write_batch)).ok_or(tr!("no run is loaded yet"))?;
         if done >= total {
             return Ok(out);
         }

@@ -1,10 +1,12 @@
 //! The export formats and the code that produces each one.
 
+use faultline_sim::export;
+
 use super::image::{CaptureTarget, capture_image, find_target, font_style};
 use super::save::{byte_blob, download, file_name, text_blob};
 use super::{Exchange, ExchangeStatus, embedded, events, run_file};
-use crate::platform::page_url::share_link;
-use crate::session::Session;
+use crate::platform::page_url::{share_link, shareable_run};
+use crate::session::{CurrentLesson, CurrentRun};
 use crate::ui::*;
 
 /// A format in which a run, or an image of it, can be exported.
@@ -100,28 +102,29 @@ impl ExportFormat {
 /// A progress callback that takes `(done, total)` and returns `false` to cancel.
 pub type ProgressFn<'a> = &'a dyn Fn(u32, u32) -> bool;
 
-/// Exports the session as text. A PNG is returned as a `data:` URL.
+/// Exports the run as text. A PNG is returned as a `data:` URL.
 pub async fn export_text(
-    session: Session,
+    run: CurrentRun,
+    lesson: CurrentLesson,
     format: ExportFormat,
     report: ProgressFn<'_>,
 ) -> Result<String, String> {
     let no_run = || tr!("no run is loaded yet").to_owned();
-    let is_too_long = untrack(|| session.is_loaded() && session.shareable_run().is_none());
+    let is_too_long = untrack(|| run.is_loaded() && shareable_run(run).is_none());
     match format {
         ExportFormat::File | ExportFormat::Script | ExportFormat::Link if is_too_long => {
             Err(tr!("this run is too long to replay").to_owned())
         }
-        ExportFormat::File => run_file::to_json(session, report).await,
-        ExportFormat::Script => session.script().ok_or_else(no_run),
-        ExportFormat::Link => Ok(untrack(|| share_link(session))),
-        ExportFormat::Csv => events::csv(session, report).await,
+        ExportFormat::File => run_file::to_json(run, report).await,
+        ExportFormat::Script => untrack(|| run.with_timeline(|it| export(it).to_string())).ok_or_else(no_run),
+        ExportFormat::Link => Ok(untrack(|| share_link(run, lesson))),
+        ExportFormat::Csv => events::csv(run, report).await,
         ExportFormat::Svg | ExportFormat::Png | ExportFormat::DiagramSvg | ExportFormat::DiagramPng => {
             let element = find_target(match format {
                 ExportFormat::DiagramSvg | ExportFormat::DiagramPng => CaptureTarget::Diagram,
                 _ => CaptureTarget::Stage,
             })?;
-            let run = if is_too_long { None } else { Some(run_file::to_json(session, report).await?) };
+            let run = if is_too_long { None } else { Some(run_file::to_json(run, report).await?) };
             let font = font_style().await;
             if !format.is_png() {
                 return Ok(capture_image(&element, run.as_deref())?.with_font(&font).svg);
@@ -153,7 +156,7 @@ pub(super) fn encode_base64(bytes: &[u8]) -> Result<String, String> {
 impl Exchange {
     /// Exports the run in the given format and downloads the file.
     pub fn save(self, format: ExportFormat) {
-        let Some(session) = self.session else { return };
+        let Some(host) = self.host else { return };
         let job = self.start_job();
         leptos::task::spawn_local(async move {
             let report = move |done, total| {
@@ -163,8 +166,8 @@ impl Exchange {
                 !self.is_canceled(job)
             };
             let (suffix, media_type) = format.file_type();
-            let name = file_name(session, suffix);
-            let blob = match export_text(session, format, &report).await {
+            let name = file_name(host.run, suffix);
+            let blob = match export_text(host.run, host.lesson, format, &report).await {
                 Ok(text) if format.is_png() => {
                     decode_png_url(&text).and_then(|bytes| byte_blob(&bytes, media_type))
                 }

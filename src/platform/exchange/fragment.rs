@@ -8,7 +8,6 @@ use faultline_sim::{Run, Timeline};
 use super::Exchange;
 use crate::platform::lab::needs_consent;
 use crate::platform::page_url::PageUrl;
-use crate::session::Severity;
 use crate::ui::*;
 
 chunk! { api: fn fragment_opener() -> fn(Exchange) { open_fragment } }
@@ -27,7 +26,7 @@ pub fn watch(exchange: Exchange) {
 
 fn open_fragment(exchange: Exchange) {
     let is_run = window().location().hash().is_ok_and(|hash| hash.starts_with("#s="));
-    let Some(session) = exchange.session.filter(|_| is_run) else { return };
+    let Some(host) = exchange.host.filter(|_| is_run) else { return };
     let job = exchange.start_job();
     leptos::task::spawn_local(async move {
         let PageUrl { startup, step, mut warnings, .. } = PageUrl::current().await;
@@ -37,14 +36,14 @@ fn open_fragment(exchange: Exchange) {
                 _ if exchange.is_canceled(job) => return,
                 // The page is still loading and will pick the run up when it starts.
                 Ok(_) if exchange.on_run_replaced.with_value(Option::is_none) => {
-                    session.set_startup_options(startup)
+                    host.startup.set_options(startup)
                 }
                 Ok(timeline) => exchange.replace_run(timeline, step),
                 Err(reason) => warnings.push(tr!("The linked run cannot be opened: {reason}.")),
             }
         }
         if !warnings.is_empty() {
-            session.notify(Severity::Warning, warnings.join(" "));
+            notify(Severity::Warning, warnings.join(" "));
         }
     });
 }

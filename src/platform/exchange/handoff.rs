@@ -2,6 +2,7 @@
 
 use faultline_course::find_lesson;
 use faultline_sim::Scenario;
+use faultline_sim::Timeline;
 use web_sys::Storage;
 
 use super::incoming::RunSource;
@@ -46,7 +47,7 @@ pub fn send(exchange: Exchange, scenario: &Scenario, name: &str, source: &RunSou
     let name: String = name.chars().filter(|c| !c.is_control()).take(80).collect();
     let stored = storage().and_then(|storage| storage.set_item(HANDOFF_KEY, &format!("{name}\n{text}")).ok());
     stored.ok_or_else(|| tr!("session storage is unavailable; go to {url} and open it there"))?;
-    let run = exchange.session.and_then(|session| untrack(|| session.run()));
+    let run = exchange.host.and_then(|host| untrack(|| host.run.with_timeline(Timeline::to_run)));
     if let (Some(storage), Some(Ok(text))) = (storage(), run.map(|run| json::to_string_pretty(&run))) {
         // If this fails, the next page just won't offer to return to this run.
         let _ = storage.set_item(PREVIOUS_RUN_KEY, &text);

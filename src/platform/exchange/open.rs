@@ -77,7 +77,7 @@ impl Exchange {
 
     fn report_open_error(self, name: &str, reason: &str) {
         let reason = reason.strip_suffix('.').unwrap_or(reason);
-        self.warn(if self.session.is_some() {
+        self.warn(if self.host.is_some() {
             tr!("{name} cannot be opened: {reason}. The current run is unchanged.")
         } else {
             tr!("{name} cannot be opened: {reason}.")
@@ -98,7 +98,7 @@ impl Exchange {
                 ask_for_consent(run);
                 return Ok(None);
             }
-            let current = self.session.and_then(|session| untrack(|| session.scenario()));
+            let current = self.host.and_then(|host| untrack(|| host.run.scenario()));
             if current.is_none_or(|current| {
                 current.protocol != scenario.protocol || current.overrides != scenario.overrides
             }) {
@@ -156,8 +156,7 @@ impl Exchange {
             RunSource::Script(text) => {
                 let script = Script::parse(text).map_err(|error| tr!("invalid script: {error}"))?;
                 // A script without a `protocol` line applies to the current scenario.
-                let current =
-                    self.session.and_then(|session| untrack(|| session.scenario())).unwrap_or_default();
+                let current = self.host.and_then(|host| untrack(|| host.run.scenario())).unwrap_or_default();
                 let scenario = scenario_for_script(&script, current);
                 if scenario.protocol.is_empty() {
                     return Err(tr!(

@@ -6,7 +6,7 @@ use faultline_sim::{RunFile, Scenario};
 
 use super::formats::ProgressFn;
 use super::{json, yield_to_browser};
-use crate::session::Session;
+use crate::session::CurrentRun;
 use crate::ui::*;
 
 /// The number of events to process before yielding to the browser.
@@ -22,16 +22,16 @@ pub fn protocol_version(slug: &str) -> String {
 }
 
 /// Serializes the current run as a JSON run file.
-pub async fn to_json(session: Session, report: ProgressFn<'_>) -> Result<String, String> {
-    json::to_string_pretty(&build(session, report).await?)
+pub async fn to_json(run: CurrentRun, report: ProgressFn<'_>) -> Result<String, String> {
+    json::to_string_pretty(&build(run, report).await?)
 }
 
-async fn build(session: Session, report: ProgressFn<'_>) -> Result<RunFile, String> {
+async fn build(run: CurrentRun, report: ProgressFn<'_>) -> Result<RunFile, String> {
     let no_run = || tr!("no run is loaded yet").to_owned();
-    let mut writer = untrack(|| session.with_timeline(RunFileWriter::new)).ok_or_else(no_run)?;
+    let mut writer = untrack(|| run.with_timeline(RunFileWriter::new)).ok_or_else(no_run)?;
     loop {
         let before = writer.progress();
-        match untrack(|| session.with_timeline(|timeline| writer.advance(timeline, BATCH_EVENTS))) {
+        match untrack(|| run.with_timeline(|timeline| writer.advance(timeline, BATCH_EVENTS))) {
             Some(true) => break,
             Some(false) if writer.progress().0 > before.0 => {}
             _ => return Err(tr!("the run changed during the export; try again").to_owned()),
@@ -42,6 +42,6 @@ async fn build(session: Session, report: ProgressFn<'_>) -> Result<RunFile, Stri
         }
         yield_to_browser().await;
     }
-    let slug = untrack(|| session.scenario()).map(|scenario| scenario.protocol).unwrap_or_default();
+    let slug = untrack(|| run.scenario()).map(|scenario| scenario.protocol).unwrap_or_default();
     Ok(writer.finish(APP_VERSION, protocol_version(&slug)))
 }

@@ -1,11 +1,12 @@
 //! File downloads.
 
+use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 
-use crate::session::Session;
+use crate::session::CurrentRun;
 use crate::ui::*;
 
 /// Creates a blob from text.
@@ -44,8 +45,8 @@ pub fn download(name: &str, blob: &Blob) -> Result<(), String> {
 }
 
 /// Builds a file name from the protocol slug, the digest at the cursor and `suffix`.
-pub fn file_name(session: Session, suffix: &str) -> String {
-    let slug = untrack(|| session.metadata()).map_or("run", |metadata| metadata.slug);
-    let digest = untrack(|| session.digest()).unwrap_or_default();
+pub fn file_name(run: CurrentRun, suffix: &str) -> String {
+    let slug = untrack(|| run.metadata()).map_or("run", |metadata| metadata.slug);
+    let digest = untrack(|| run.with_timeline(Timeline::digest)).unwrap_or_default();
     format!("faultline-{slug}-{digest:016x}{suffix}")
 }

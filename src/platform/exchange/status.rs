@@ -62,7 +62,7 @@ fn recording_bar(exchange: Exchange, recording: Recording) -> View {
 
 fn message_bar(exchange: Exchange, warning: bool, text: String, can_go_back: bool) -> View {
     // A page with a session announces messages through its own live region.
-    let role = exchange.session.is_none().then_some("status");
+    let role = exchange.host.is_none().then_some("status");
     view! {
         <section class="export-status" class:warning=warning aria-label=tr!("Open and save")>
             <p role=role>{text}</p>

@@ -101,7 +101,7 @@ impl Exchange {
 
     /// Records and downloads a video. Returns its file name, or `None` if the recording was canceled.
     async fn capture(self, target: CaptureTarget) -> Result<Option<String>, String> {
-        let session = self.session.ok_or(tr!("this page has no run"))?;
+        let host = self.host.ok_or(tr!("this page has no run"))?;
         let (media_type, extension) =
             supported_format().ok_or(tr!("this browser supports neither WebM nor MP4"))?;
         // The status bar changes the layout, so show it before measuring the first frame.
@@ -114,13 +114,13 @@ impl Exchange {
         let scale = if first_frame.width < 900.0 { 2.0 } else { 1.0 };
         let canvas = first_frame.create_canvas(scale)?;
         first_frame.draw_on(&canvas).await?;
-        let file = file_name(session, extension);
+        let file = file_name(host.run, extension);
         let recorder = Recorder::start(&canvas, media_type)?;
-        session.announce(match target {
+        announce(match target {
             CaptureTarget::Stage => tr!("Recording the stage."),
             CaptureTarget::Diagram => tr!("Recording the diagram."),
         });
-        session.play();
+        host.playback.play();
         let start = now();
         while self.recording_request.try_get_value() == Some(RecordingRequest::Continue)
             && now() - start < MAX_DURATION_MS
@@ -141,7 +141,7 @@ impl Exchange {
         if self.recording_request.try_get_value() == Some(RecordingRequest::Cancel) {
             return Ok(None);
         }
-        session.pause();
+        host.playback.pause();
         download(&file, &blob_from_parts(&parts, media_type)?)?;
         Ok(Some(file))
     }

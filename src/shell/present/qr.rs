@@ -6,15 +6,15 @@ use qrcodegen::QrCodeEcc;
 
 use crate::platform::language;
 use crate::platform::page_url::page_link;
-use crate::session::Session;
+use crate::session::CurrentLesson;
 use crate::ui::*;
 
 /// The width of the empty margin that ISO/IEC 18004 requires around a code, in modules.
 const QUIET_ZONE: i32 = 4;
 
 /// Returns the URL of the current step or sandbox on the ordinary page, in the presenter's language. Reactive.
-pub fn audience_link(session: Session) -> String {
-    let link = page_link(session).replacen("/embed/free/", "/sandbox/", 1).replacen("/embed/", "/lesson/", 1);
+pub fn audience_link(lesson: CurrentLesson) -> String {
+    let link = page_link(lesson).replacen("/embed/free/", "/sandbox/", 1).replacen("/embed/", "/lesson/", 1);
     let separator = if link.contains('?') { '&' } else { '?' };
     match language::active() {
         Some(language) => format!("{link}{separator}lang={language}"),

@@ -6,7 +6,7 @@ use faultline_model::{Kind, SortedSet};
 use faultline_sim::Action;
 
 use super::tools::Tool;
-use crate::session::{Session, use_session};
+use crate::session::{CurrentRun, StageSetup, use_editor, use_run, use_stage_setup};
 use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
 
@@ -16,13 +16,13 @@ pub fn StageBar(
     /// Loads a tool's panel. The callback argument closes the panel.
     load_panel: fn(Tool, Callback<()>) -> ChunkFuture<LazyPane>,
 ) -> impl IntoView {
-    let session = use_session();
+    let (run, editor, setup) = (use_run(), use_editor(), use_stage_setup());
     let open = RwSignal::new(None::<Tool>);
-    let tools = Memo::new(move |_| available_tools(session));
-    let state = Memo::new(move |_| ToolbarState::from_session(session));
+    let tools = Memo::new(move |_| available_tools(run, setup));
+    let state = Memo::new(move |_| ToolbarState::from_run(run));
     let run_summary = move || {
-        let seed = session.scenario().map(|scenario| scenario.seed);
-        let servers = session.cast().of_kind(Kind::Server).count();
+        let seed = run.scenario().map(|scenario| scenario.seed);
+        let servers = run.cast().of_kind(Kind::Server).count();
         seed.map(|seed| trn!("seed {seed} · {n} server", "seed {seed} · {n} servers", servers))
     };
     // The lesson's next step may no longer offer the open tool.
@@ -33,7 +33,7 @@ pub fn StageBar(
         let expanded = (tool != Tool::AddNode)
             .then(|| Signal::derive(move || if active_tool.get() == Some(tool) { "true" } else { "false" }));
         let on_click = move |_| match tool {
-            Tool::AddNode => session.act_or_warn(Action::AddNode),
+            Tool::AddNode => editor.act_or_warn(Action::AddNode),
             tool => open.update(|open| *open = if *open == Some(tool) { None } else { Some(tool) }),
         };
         view! {
@@ -77,8 +77,8 @@ struct ToolbarState {
 }
 
 impl ToolbarState {
-    fn from_session(session: Session) -> ToolbarState {
-        let view = session.view();
+    fn from_run(run: CurrentRun) -> ToolbarState {
+        let view = run.view();
         let cut_links: SortedSet<_> =
             view.links.iter().filter(|link| link.cut).map(|link| (link.from.node, link.to.node)).collect();
         let workload = view.workload.as_ref();
@@ -104,8 +104,8 @@ impl ToolbarState {
 }
 
 /// Returns the tools that the lesson's palette allows and the protocol supports.
-fn available_tools(session: Session) -> Vec<Tool> {
-    let view = session.view();
+fn available_tools(run: CurrentRun, setup: StageSetup) -> Vec<Tool> {
+    let view = run.view();
     let accepts_requests = view.nodes.iter().any(|node| !node.operations.is_empty());
     let verbs = |tool: Tool| -> &'static [Verb] {
         match tool {
@@ -119,16 +119,15 @@ fn available_tools(session: Session) -> Vec<Tool> {
             Tool::Request | Tool::View => &[],
         }
     };
-    session.config.with(|config| {
-        let is_available = |tool: &Tool| {
-            let in_palette = verbs(*tool).iter().any(|verb| config.allows(*verb));
-            match tool {
-                Tool::Request => accepts_requests,
-                Tool::Workload => accepts_requests && in_palette,
-                Tool::AddNode => view.supports_membership_changes && in_palette,
-                _ => in_palette,
-            }
-        };
-        Tool::RUN_TOOLS.into_iter().filter(is_available).collect()
-    })
+    let config = setup.config();
+    let is_available = |tool: &Tool| {
+        let in_palette = verbs(*tool).iter().any(|verb| config.allows(*verb));
+        match tool {
+            Tool::Request => accepts_requests,
+            Tool::Workload => accepts_requests && in_palette,
+            Tool::AddNode => view.supports_membership_changes && in_palette,
+            _ => in_palette,
+        }
+    };
+    Tool::RUN_TOOLS.into_iter().filter(is_available).collect()
 }

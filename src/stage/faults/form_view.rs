@@ -4,7 +4,7 @@ use leptos::ev::SubmitEvent;
 
 use super::density;
 use super::fields::{CHECKED, Field, Input, Preview, Values, Visibility};
-use crate::session::use_session;
+use crate::session::use_run;
 use crate::ui::*;
 
 /// A form's fields and callbacks.
@@ -26,7 +26,6 @@ impl FormView {
     /// Renders the form.
     pub fn view(self) -> View {
         let FormView { fields, submit_label, on_change, preview, submit, on_success } = self;
-        let session = use_session();
         let values = RwSignal::new(Values::from_fields(&fields));
         let error = RwSignal::new(String::new());
         // Errors don't identify a field, so set `aria-invalid` only if there is a single text input.
@@ -48,7 +47,7 @@ impl FormView {
             match submit.run(values.get_untracked()) {
                 Ok(()) => on_success.run(()),
                 Err(message) => {
-                    session.announce(message.clone());
+                    announce(message.clone());
                     error.set(message);
                 }
             }
@@ -74,7 +73,7 @@ fn render_feedback(preview: Preview, error: String) -> View {
     let parts: Vec<View> = [
         preview.latency.map(|latency| density::view(&latency)),
         paragraph("form-line", preview.script_line),
-        paragraph("form-description", use_session().names.read().in_text(&preview.description)),
+        paragraph("form-description", use_run().names().in_text(&preview.description)),
         paragraph("error", error),
     ]
     .into_iter()
@@ -152,7 +151,7 @@ fn render_select(
     set_value: Callback<(&'static str, String)>,
 ) -> View {
     // An option may stand for a node.
-    let names = use_session().names.read();
+    let names = use_run().names();
     let option = |(value, label): (String, String)| {
         let option_value = value.clone();
         let label = names.of(translate(&label)).to_owned();

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_sim::{Action, Timeline};
+use faultline_sim::Action;
 use leptos::ev::{KeyboardEvent, pointerdown};
 use wasm_bindgen::JsCast;
 
@@ -11,28 +11,31 @@ use super::entries::{Entry, MenuAction, MenuContext, entries};
 use super::form::{Form, sync_operation_fields};
 use super::form_view::FormView;
 use super::{MenuAnchor, target_id};
-use crate::session::{Session, Severity, Target, use_session};
+use crate::session::{
+    CurrentRun, RunEditor, StageSetup, Target, use_editor, use_playback, use_run, use_stage_setup,
+    use_view_mode,
+};
 use crate::ui::widgets::{Icon, LazyPane, MenuBox, focus_first, focus_on, is_focus_lost, lazy};
 use crate::ui::*;
 
 /// Renders the open menu, if any.
 #[component]
 pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
-    let session = use_session();
+    let (playback, mode) = (use_playback(), use_view_mode());
     // Pause while a message's menu is open, so that the message isn't delivered in the meantime. With
     // Details closed, pause for every menu. Playback resumes when the menu closes.
     effect(move |was_playing: Option<bool>| {
-        let details_closed = !session.details.get_untracked();
+        let details_closed = !untrack(|| mode.shows_details());
         let should_pause = open.with(|open| {
             open.as_ref().is_some_and(|anchor| details_closed || matches!(anchor.target, Target::Msg(_)))
         });
         if should_pause {
-            let is_playing = session.playing.get_untracked();
-            session.pause();
+            let is_playing = untrack(|| playback.is_playing());
+            playback.pause();
             return was_playing.unwrap_or_default() || is_playing;
         }
         if was_playing == Some(true) {
-            session.play();
+            playback.play();
         }
         false
     });
@@ -52,7 +55,8 @@ pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
 /// The state of an open menu.
 #[derive(Clone, Copy)]
 struct MenuState {
-    session: Session,
+    run: CurrentRun,
+    editor: RunEditor,
     open: RwSignal<Option<MenuAnchor>>,
     /// The DOM id of the menu's target.
     id: StoredValue<String>,
@@ -76,8 +80,8 @@ impl MenuState {
         match &entry.action {
             MenuAction::Apply(actions) => {
                 self.close(true);
-                apply_actions(self.session, actions.clone());
-                keep_focus_on_stage(self.session);
+                apply_actions(self.editor, actions.clone());
+                keep_focus_on_stage(self.run);
             }
             MenuAction::OpenForm(form) => {
                 self.form.set(Some(form.clone()));
@@ -133,12 +137,12 @@ impl MenuState {
 
 /// Keeps keyboard focus on the stage after an action that may remove the focused element. If focus is
 /// lost, it moves to the node of the most recent event.
-pub fn keep_focus_on_stage(session: Session) {
+pub fn keep_focus_on_stage(run: CurrentRun) {
     request_animation_frame(move || {
         if !is_focus_lost() {
             return;
         }
-        let last = untrack(|| session.event(session.cursor()));
+        let last = untrack(|| run.event(run.cursor()));
         let node = last.map(|event| target_id(&Target::Node(event.node)));
         if !node.is_some_and(|id| focus_on(&format!("#{id}"))) {
             focus_on(".picture [id^=node-]");
@@ -147,26 +151,16 @@ pub fn keep_focus_on_stage(session: Session) {
 }
 
 /// Returns `true` if the menu for `target` has any entries.
-pub fn has_actions(session: Session, target: &Target) -> bool {
-    untrack(|| menu_contents(session, target)).is_some_and(|(_, items)| !items.is_empty())
+pub fn has_actions(run: CurrentRun, setup: StageSetup, target: &Target) -> bool {
+    untrack(|| menu_contents(run, setup, target)).is_some_and(|(_, items)| !items.is_empty())
 }
 
 /// Returns the current menu title and entries for `target`.
-fn menu_contents(session: Session, target: &Target) -> Option<(String, Vec<Entry>)> {
-    session.snapshot().with(|moment| {
-        session.config.with(|config| {
-            let build = |timeline: &Timeline| {
-                let context = MenuContext {
-                    view: &moment.view,
-                    names: &session.names.read(),
-                    config,
-                    world: Some(timeline.world()),
-                };
-                entries(context, target)
-            };
-            session.with_timeline(build).flatten()
-        })
-    })
+fn menu_contents(run: CurrentRun, setup: StageSetup, target: &Target) -> Option<(String, Vec<Entry>)> {
+    let (view, names, config) = (&run.view(), &run.names(), &setup.config());
+    run.with_timeline(|timeline| {
+        entries(MenuContext { view, names, config, world: Some(timeline.world()) }, target)
+    })?
 }
 
 chunk! {
@@ -176,11 +170,18 @@ chunk! {
 }
 
 fn render_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
-    let session = use_session();
+    let (run, mode, setup) = (use_run(), use_view_mode(), use_stage_setup());
     let id = StoredValue::new(target_id(&target));
-    let contents = Memo::new(move |_| menu_contents(session, &target));
-    let state =
-        MenuState { session, open, id, contents, submenu: RwSignal::new(None), form: RwSignal::new(None) };
+    let contents = Memo::new(move |_| menu_contents(run, setup, &target));
+    let state = MenuState {
+        run,
+        editor: use_editor(),
+        open,
+        id,
+        contents,
+        submenu: RwSignal::new(None),
+        form: RwSignal::new(None),
+    };
     let is_empty = Memo::new(move |_| state.items().is_empty());
     effect(move |_| {
         if contents.with(Option::is_none) {
@@ -192,7 +193,7 @@ fn render_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
     });
     let style = Signal::derive(move || {
         // Estimated height in pixels: 350 for a form, or else the entries plus the title and padding.
-        let row = if session.is_simplified() { 44 } else { 34 };
+        let row = if mode.shows_details() { 34 } else { 44 };
         let height = if state.form.with(Option::is_some) { 350 } else { state.items().len() * row + 74 };
         open.with(|open| open.as_ref().map_or_else(String::new, |open| open.style(height)))
     });
@@ -209,7 +210,7 @@ fn render_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
         }
     };
     let content = move || match state.form.get() {
-        Some(form) => render_form(session, form, Callback::new(move |()| state.close(true))),
+        Some(form) => render_form(form, Callback::new(move |()| state.close(true))),
         None => render_entries(state),
     };
     view! {
@@ -228,8 +229,9 @@ fn open_focused_submenu(event: &KeyboardEvent) -> bool {
 }
 
 /// Renders `form` and applies its actions on submit.
-pub fn render_form(session: Session, form: Form, on_success: Callback<()>) -> View {
-    let view = untrack(|| session.view());
+pub fn render_form(form: Form, on_success: Callback<()>) -> View {
+    let (run, editor) = (use_run(), use_editor());
+    let view = untrack(|| run.view());
     let fields = form.fields(&view);
     let forms = match &form {
         Form::Invoke(_, forms) => forms.clone(),
@@ -244,10 +246,10 @@ pub fn render_form(session: Session, form: Form, on_success: Callback<()>) -> Vi
         fields,
         submit_label: form.submit_label(),
         on_change: matches!(form, Form::Invoke(..)).then_some(sync_fields),
-        preview: Callback::new(move |values| preview_form.preview(&values, &untrack(|| session.view()))),
+        preview: Callback::new(move |values| preview_form.preview(&values, &untrack(|| run.view()))),
         submit: Callback::new(move |values| {
-            let actions = submit_form.parse(&values, &untrack(|| session.view()))?;
-            actions.into_iter().try_for_each(|action| session.act(action).map(drop).map_err(|error| error.0))
+            let actions = submit_form.parse(&values, &untrack(|| run.view()))?;
+            actions.into_iter().try_for_each(|action| editor.act(action).map_err(|error| error.0))
         }),
         on_success,
     }
@@ -278,10 +280,10 @@ fn render_entries(state: MenuState) -> View {
 }
 
 /// Applies `actions` in order, stopping with a warning at the first failure.
-fn apply_actions(session: Session, actions: Vec<Action>) {
+fn apply_actions(editor: RunEditor, actions: Vec<Action>) {
     for action in actions {
-        if let Err(error) = session.act(action) {
-            session.notify(Severity::Warning, error.0);
+        if let Err(error) = editor.act(action) {
+            notify(Severity::Warning, error.0);
             return;
         }
     }

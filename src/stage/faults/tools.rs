@@ -6,7 +6,7 @@ use faultline_sim::{Action, Disk, NodeView, Status};
 use super::form::Form;
 use super::menu::render_form;
 use super::workload;
-use crate::session::{Session, use_session};
+use crate::session::{CurrentRun, use_editor, use_run};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
 
@@ -64,19 +64,18 @@ impl Tool {
 
 /// Renders the panel for `tool`. Tools that the stage implements supply their own `custom_content`.
 pub fn tool_panel(tool: Tool, custom_content: Option<View>, close: Callback<()>) -> View {
-    let session = use_session();
     let content = match tool {
         Tool::Crash => view! { <CrashButtons/> },
-        Tool::Latency | Tool::Loss => link_tool(session, tool, close),
-        Tool::Clock => node_tool(session, |_, node| Form::Clock(node.node), is_up, close),
+        Tool::Latency | Tool::Loss => link_tool(tool, close),
+        Tool::Clock => node_tool(|_, node| Form::Clock(node.node), is_up, close),
         Tool::Request => {
-            let make_form = |session: Session, node: &NodeView| {
-                let forms = session.with_timeline(|timeline| timeline.world().forms(node.node));
+            let make_form = |run: CurrentRun, node: &NodeView| {
+                let forms = run.with_timeline(|timeline| timeline.world().forms(node.node));
                 Form::Invoke(node.node, forms.unwrap_or_default())
             };
-            node_tool(session, make_form, |node| !node.operations.is_empty() && is_up(node), close)
+            node_tool(make_form, |node| !node.operations.is_empty() && is_up(node), close)
         }
-        Tool::Workload => workload::panel(session),
+        Tool::Workload => workload::panel(),
         Tool::Partition | Tool::View | Tool::AddNode => custom_content.into_view(),
     };
     view! {
@@ -85,7 +84,7 @@ pub fn tool_panel(tool: Tool, custom_content: Option<View>, close: Callback<()>)
             <span class="grow"></span>
             <button class="btn square quiet" aria-label=tr!("Close {tool}", tool = tool.label()) on:click=move |_| {
                 close.run(());
-                session.announce("");
+                announce("");
             }>
                 {Icon::Close.view()}
             </button>
@@ -100,16 +99,16 @@ fn is_up(node: &NodeView) -> bool {
 /// Renders a crash or restart button for each node.
 #[component]
 fn CrashButtons() -> impl IntoView {
-    let session = use_session();
+    let (run, editor) = (use_run(), use_editor());
     let nodes = Memo::new(move |_| {
-        let view = session.view();
+        let view = run.view();
         let nodes = view.nodes.iter().filter(|node| node.status != Status::Left);
-        nodes.map(|node| (node.node, session.name(&node.id), node.status == Status::Down)).collect::<Vec<_>>()
+        nodes.map(|node| (node.node, run.name(&node.id), node.status == Status::Down)).collect::<Vec<_>>()
     });
     view! {
         <For each=move || nodes.get() key=Clone::clone let((node, name, down))>
             <button class="chip" class:on=down on:click=move |_| {
-                session.act_or_warn(if down { Action::Restart(node, Disk::Kept) } else { Action::Crash(node) });
+                editor.act_or_warn(if down { Action::Restart(node, Disk::Kept) } else { Action::Crash(node) });
             }>
                 {if down { Icon::Restart.view() } else { Icon::Crash.view() }}
                 {if down { tr!("Restart {node}", node = name) } else { tr!("Crash {node}", node = name) }}
@@ -140,46 +139,47 @@ fn node_select(
 }
 
 /// Returns the id and name of each node that satisfies `is_eligible`.
-fn eligible_nodes(session: Session, is_eligible: fn(&NodeView) -> bool) -> Memo<Vec<(NodeId, String)>> {
+fn eligible_nodes(is_eligible: fn(&NodeView) -> bool) -> Memo<Vec<(NodeId, String)>> {
+    let run = use_run();
     Memo::new(move |_| {
-        let view = session.view();
+        let view = run.view();
         view.nodes
             .iter()
             .filter(|node| is_eligible(node))
-            .map(|node| (node.node, session.name(&node.id)))
+            .map(|node| (node.node, run.name(&node.id)))
             .collect()
     })
 }
 
 /// Renders a node selector and a form for the selected node.
 fn node_tool(
-    session: Session,
-    make_form: fn(Session, &NodeView) -> Form,
+    make_form: fn(CurrentRun, &NodeView) -> Form,
     is_eligible: fn(&NodeView) -> bool,
     close: Callback<()>,
 ) -> View {
-    let nodes = eligible_nodes(session, is_eligible);
+    let run = use_run();
+    let nodes = eligible_nodes(is_eligible);
     let selected = RwSignal::new(untrack(|| nodes.with(|nodes| nodes.first().map(|(node, _)| *node))));
     let form = Memo::new(move |_| {
         let node = selected.get()?;
-        untrack(|| session.node(node).map(|view| make_form(session, &view)))
+        untrack(|| run.node(node).map(|view| make_form(run, &view)))
     });
     view! {
         {node_select(tr!("Node"), nodes, selected)}
-        {move || form.get().map(|form| render_form(session, form, close))}
+        {move || form.get().map(|form| render_form(form, close))}
     }
 }
 
 /// Renders two endpoint selectors and a form for the link between them.
-fn link_tool(session: Session, tool: Tool, close: Callback<()>) -> View {
-    let nodes = eligible_nodes(session, |node| node.status != Status::Left);
+fn link_tool(tool: Tool, close: Callback<()>) -> View {
+    let nodes = eligible_nodes(|node| node.status != Status::Left);
     let endpoint =
         |index: usize| RwSignal::new(untrack(|| nodes.with(|nodes| nodes.get(index).map(|(node, _)| *node))));
     let (from, to) = (endpoint(0), endpoint(1));
     let form = move || {
         let (from, to) = (from.get()?, to.get()?);
         let form = if tool == Tool::Loss { Form::Loss(from, to) } else { Form::Latency(from, to) };
-        Some(render_form(session, form, close))
+        Some(render_form(form, close))
     };
     view! {
         {node_select(tr!("From"), nodes, from)}

@@ -5,16 +5,17 @@ use faultline_sim::{Action, Script, Timeline, Workload, WorldView, form_keyword}
 
 use super::fields::{Field, Preview, Values, to_sentence};
 use super::form_view::FormView;
-use crate::session::Session;
+use crate::session::{use_editor, use_run};
 use crate::ui::*;
 
 /// Renders the workload form and the status of the current workload.
-pub fn panel(session: Session) -> View {
-    let status = Memo::new(move |_| status_text(&session.view()));
+pub fn panel() -> View {
+    let (run, editor) = (use_run(), use_editor());
+    let status = Memo::new(move |_| status_text(&run.view()));
     let is_running =
-        Memo::new(move |_| session.view().workload.as_ref().is_some_and(|workload| !workload.finished));
-    let forms = untrack(|| session.with_timeline(operation_forms)).unwrap_or_default();
-    let clients = untrack(|| default_clients(&session.view()));
+        Memo::new(move |_| run.view().workload.as_ref().is_some_and(|workload| !workload.finished));
+    let forms = untrack(|| run.with_timeline(operation_forms)).unwrap_or_default();
+    let clients = untrack(|| default_clients(&run.view()));
     let (preview_forms, submit_forms) = (forms.clone(), forms.clone());
     let form = FormView {
         fields: fields(&forms, &clients),
@@ -26,18 +27,18 @@ pub fn panel(session: Session) -> View {
         }),
         submit: Callback::new(move |values| {
             let line = script_line(&values, &submit_forms)?;
-            session.perform(&line).map_err(|error| to_sentence(&error.0))
+            editor.perform(&line).map_err(|error| to_sentence(&error.0))
         }),
         on_success: Callback::new(|()| ()),
     };
     view! {
         {form.view()}
         <div class="workload-state">
-            <p class="dimmed" role="status" title=move || session.view().workload.as_ref().map(|workload| workload.text.clone())>
+            <p class="dimmed" role="status" title=move || run.view().workload.as_ref().map(|workload| workload.text.clone())>
                 {status}
             </p>
             <Show when=move || is_running.get()>
-                <button class="btn" on:click=move |_| session.act_or_warn(Action::EndWorkload)>{tr!("Stop")}</button>
+                <button class="btn" on:click=move |_| editor.act_or_warn(Action::EndWorkload)>{tr!("Stop")}</button>
             </Show>
         </div>
     }

@@ -4,7 +4,7 @@ use faultline_model::NodeId;
 use faultline_sim::Action;
 
 use super::groups::{Grouping, grouping};
-use crate::session::{Session, Severity, use_session};
+use crate::session::{CurrentRun, use_editor, use_run};
 use crate::stage::context::use_stage;
 use crate::ui::*;
 
@@ -19,26 +19,26 @@ type Row = (NodeId, String, bool, u16);
 /// The partition panel. While it's open, dragging across the stage draws a partition.
 #[component]
 pub fn PartitionTool() -> impl IntoView {
-    let session = use_session();
+    let (run, editor) = (use_run(), use_editor());
     let is_open = use_stage().partition_tool_open;
     is_open.set(true);
     on_cleanup(move || is_open.set(false));
-    let split = Memo::new(move |_| session.view().links.iter().any(|link| link.cut));
-    let many = untrack(|| session.view().nodes.len()) > MAX_SELECTORS;
+    let split = Memo::new(move |_| run.view().links.iter().any(|link| link.cut));
+    let many = untrack(|| run.view().nodes.len()) > MAX_SELECTORS;
     view! {
         <span class="dimmed whole">
             {if many { tr!("Draw a line across the stage, or write the groups:") } else { tr!("Draw a line across the stage, or choose a group for each:") }}
         </span>
-        {if many { view! { <GroupsField session/> } } else { view! { <GroupSelectors session/> } }}
+        {if many { view! { <GroupsField/> } } else { view! { <GroupSelectors/> } }}
         <Show when=move || split.get()>
-            <button class="btn" on:click=move |_| session.act_or_warn(Action::HealAll)>{tr!("Heal all")}</button>
+            <button class="btn" on:click=move |_| editor.act_or_warn(Action::HealAll)>{tr!("Heal all")}</button>
         </Show>
     }
 }
 
 /// Returns the current groups or, if there is no partition, a majority and a minority.
-fn rows(session: Session) -> Vec<Row> {
-    let view = session.view();
+fn rows(run: CurrentRun) -> Vec<Row> {
+    let view = run.view();
     let grouping = grouping(&view.nodes, &view.links);
     let servers = view.nodes.iter().filter(|node| !node.is_client).count();
     let first = servers / 2 + servers % 2;
@@ -53,20 +53,21 @@ fn rows(session: Session) -> Vec<Row> {
 
 /// One group selector per node.
 #[component]
-fn GroupSelectors(session: Session) -> impl IntoView {
-    let rows = RwSignal::new(untrack(|| rows(session)));
+fn GroupSelectors() -> impl IntoView {
+    let (run, editor) = (use_run(), use_editor());
+    let rows = RwSignal::new(untrack(|| rows(run)));
     // Follow partitions that are made in other ways, such as by drawing.
-    let links = Memo::new(move |_| session.view().links.clone());
-    let grouping = Memo::new(move |_| links.with(|links| grouping(&untrack(|| session.view()).nodes, links)));
+    let links = Memo::new(move |_| run.view().links.clone());
+    let grouping = Memo::new(move |_| links.with(|links| grouping(&untrack(|| run.view()).nodes, links)));
     effect(move |known: Option<Option<Grouping>>| {
         let now = grouping.get();
         if known.is_some_and(|known| known != now) {
-            rows.set(untrack(|| self::rows(session)));
+            rows.set(untrack(|| self::rows(run)));
         }
         now
     });
     let selector = move |index: usize, (_, name, client, _): Row| {
-        let name = session.name(&name);
+        let name = run.name(&name);
         let choose = move |text: String| {
             rows.update(|rows| rows[index].3 = text.parse().unwrap_or(0).min(MAX_GROUPS));
         };
@@ -93,7 +94,7 @@ fn GroupSelectors(session: Session) -> impl IntoView {
         </div>
         <Show when=move || { groups().len() < 2 }><span class="dimmed">{tr!("choose at least two groups")}</span></Show>
         <Show when=move || { groups().len() > 1 }>
-            <button class="btn p" on:click=move |_| session.act_or_warn(Action::Partition(groups()))>{tr!("Split")}</button>
+            <button class="btn p" on:click=move |_| editor.act_or_warn(Action::Partition(groups()))>{tr!("Split")}</button>
         </Show>
     }
 }
@@ -106,9 +107,10 @@ fn groups_of(rows: &[Row]) -> Vec<Vec<NodeId>> {
 
 /// A text field for the groups, in script syntax.
 #[component]
-fn GroupsField(session: Session) -> impl IntoView {
+fn GroupsField() -> impl IntoView {
+    let (run, editor) = (use_run(), use_editor());
     let start = untrack(|| {
-        let rows = rows(session);
+        let rows = rows(run);
         let names = |group: u16| {
             rows.iter().filter(|row| row.3 == group).map(|row| row.1.as_str()).collect::<Vec<_>>().join(" ")
         };
@@ -119,8 +121,8 @@ fn GroupsField(session: Session) -> impl IntoView {
     let split = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         let line = line.get_untracked();
-        if let Err(error) = session.perform(&format!("partition {}", line.trim())) {
-            session.notify(Severity::Warning, error.0);
+        if let Err(error) = editor.perform(&format!("partition {}", line.trim())) {
+            notify(Severity::Warning, error.0);
         }
     };
     view! {

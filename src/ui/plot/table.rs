@@ -4,7 +4,6 @@ use faultline_model::text::write_csv_row;
 use leptos::html::Div;
 
 use crate::platform::exchange::{capture_image, download, text_blob};
-use crate::session::Session;
 use crate::ui::*;
 
 /// A chart's data in tabular form.
@@ -41,7 +40,6 @@ impl Table {
 /// The Table, SVG and CSV buttons below a chart.
 #[derive(Clone, Copy)]
 pub struct Toolbar {
-    pub session: Session,
     /// The element that contains the chart.
     pub container: NodeRef<Div>,
     pub show_table: RwSignal<bool>,
@@ -81,7 +79,7 @@ impl Toolbar {
         let name = format!("{}.{extension}", self.file_stem.get_untracked());
         let saved =
             text.and_then(|text| text_blob(&text, media_type)).and_then(|blob| download(&name, &blob));
-        self.session.announce(match saved {
+        announce(match saved {
             Ok(()) => tr!("Saved as {name}."),
             Err(error) => tr!("Couldn’t save the file: {error}."),
         });

@@ -4,7 +4,7 @@ use faultline_model::format;
 use faultline_scene::Names;
 use faultline_sim::Timeline;
 
-use crate::session::{Session, Target};
+use crate::session::{CurrentRun, Selection, Target, use_run, use_selection};
 use crate::ui::*;
 
 /// An event in a chain.
@@ -31,21 +31,16 @@ impl ChainItem {
 }
 
 /// Renders a chain. Clicking an item selects its event and calls `on_select`, without moving the cursor.
-pub fn list(
-    session: Session,
-    label: &'static str,
-    class: &'static str,
-    items: Vec<ChainItem>,
-    on_select: fn(),
-) -> View {
+pub fn list(label: &'static str, class: &'static str, items: Vec<ChainItem>, on_select: fn()) -> View {
     if items.is_empty() {
         return ().into_view();
     }
-    let rows = items.into_iter().map(|item| render_item(session, item, on_select)).collect_view();
+    let rows = items.into_iter().map(|item| render_item(item, on_select)).collect_view();
     view! { <h3>{label}</h3><ol class=format!("steps {class}") aria-label=label>{rows}</ol> }
 }
 
-fn render_item(session: Session, item: ChainItem, on_select: fn()) -> View {
+fn render_item(item: ChainItem, on_select: fn()) -> View {
+    let (run, selection) = (use_run(), use_selection());
     let ChainItem { event, relation, text, time } = item;
     let position = if event == 0 { time } else { tr!("event {event}, {time}", event = event, time = time) };
     let relation = (!relation.is_empty()).then(|| view! { <span class="step-lead">{relation}</span> });
@@ -57,13 +52,13 @@ fn render_item(session: Session, item: ChainItem, on_select: fn()) -> View {
     if event == 0 {
         return view! { <li class="step">{content}</li> };
     }
-    let highlight = move |on: bool| session.highlighted.set(on.then_some(Target::Event(event)));
+    let highlight = move |on: bool| selection.highlight(on.then_some(Target::Event(event)));
     view! {
         <li class="step">
             <button
                 type="button"
                 on:click=move |_| {
-                    select(session, event);
+                    select(run, selection, event);
                     on_select();
                 }
                 on:mouseenter=move |_| highlight(true)
@@ -78,10 +73,10 @@ fn render_item(session: Session, item: ChainItem, on_select: fn()) -> View {
 }
 
 /// Selects and announces an event without moving the cursor.
-pub fn select(session: Session, event: u32) {
-    session.highlighted.set(None);
-    session.selected.set(Some(Target::Event(event)));
-    if let Some(narration) = untrack(|| session.narrate(event)) {
-        session.announce(tr!("Event {event}: {description}", event = event, description = narration.text));
+pub fn select(run: CurrentRun, selection: Selection, event: u32) {
+    selection.highlight(None);
+    selection.select(Some(Target::Event(event)));
+    if let Some(narration) = untrack(|| run.narrate(event)) {
+        announce(tr!("Event {event}: {description}", event = event, description = narration.text));
     }
 }

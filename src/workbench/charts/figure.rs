@@ -8,7 +8,7 @@ use leptos::html::Div;
 use super::Panel;
 use super::chart::{Axis, Chart, Lane};
 use crate::platform::exchange::file_name;
-use crate::session::Session;
+use crate::session::{CurrentRun, Navigator, Playback, use_navigator, use_playback, use_run};
 use crate::ui::plot::{Axes, Domain, Layout, Margins, Plot, Series, Style, Table, Toolbar};
 use crate::ui::*;
 
@@ -20,7 +20,9 @@ const MIN_WIDTH: f64 = 120.0;
 /// The reactive state of one chart.
 #[derive(Clone, Copy)]
 struct Figure {
-    session: Session,
+    run: CurrentRun,
+    navigator: Navigator,
+    playback: Playback,
     chart: Memo<Option<Arc<Chart>>>,
     layout: Memo<Option<Layout>>,
     /// The x value under the pointer or keyboard cursor. Shared by all time series charts.
@@ -31,6 +33,7 @@ struct Figure {
 
 /// Renders the chart with the given ID.
 pub fn figure(panel: Panel, id: String) -> View {
+    let (navigator, playback) = (use_navigator(), use_playback());
     let chart_id = id.clone();
     let chart = Memo::new(move |_| {
         panel.charts.with(|charts| charts.iter().find(|chart| chart.id == chart_id).cloned())
@@ -38,7 +41,9 @@ pub fn figure(panel: Panel, id: String) -> View {
     let is_time_series = chart
         .with_untracked(|chart| chart.as_ref().is_some_and(|chart| matches!(chart.axis, Axis::Time(..))));
     let figure = Figure {
-        session: panel.session,
+        run: panel.run,
+        navigator,
+        playback,
         chart,
         layout: Memo::new(move |_| {
             let width = panel.width.get();
@@ -87,7 +92,7 @@ impl Figure {
     /// Returns the x value to read out: the hovered one, or else the current time.
     fn readout_x(self) -> Option<u64> {
         let is_time_series = self.read(|chart| matches!(chart.axis, Axis::Time(..)))?;
-        self.hover.get().or_else(|| is_time_series.then(|| self.session.view().time.0))
+        self.hover.get().or_else(|| is_time_series.then(|| self.run.view().time.0))
     }
 
     fn plot_area(self) -> View {
@@ -147,7 +152,7 @@ impl Figure {
             )),
         };
         let now =
-            Signal::derive(move || matches!(axis, Axis::Time(..)).then(|| self.session.view().time.0 as f64));
+            Signal::derive(move || matches!(axis, Axis::Time(..)).then(|| self.run.view().time.0 as f64));
         let hover = Signal::derive(move || self.hover.get().map(|x| x as f64));
         let plot = Plot {
             markers: chart.markers.iter().map(|(name, x)| (*x as f64, name.clone())).collect(),
@@ -176,8 +181,8 @@ impl Figure {
             self.read(|chart| chart.seek_time(x)).flatten()
         });
         if let Some(time) = target {
-            self.session.pause();
-            self.session.seek_time(time);
+            self.playback.pause();
+            self.navigator.seek_time(time);
         }
     }
 
@@ -208,13 +213,14 @@ impl Figure {
     }
 
     fn toolbar(self, id: String) -> View {
-        let Figure { session, container, show_table, .. } = self;
+        let run = use_run();
+        let Figure { container, show_table, .. } = self;
         let labels = [tr!("Table"), "SVG", "CSV"].map(|label| {
             Signal::derive(move || self.read(|chart| format!("{label}: {}", chart.title)).unwrap_or_default())
         });
-        let file_stem = Signal::derive(move || file_name(session, &format!("-{id}")));
+        let file_stem = Signal::derive(move || file_name(run, &format!("-{id}")));
         let data = Signal::derive(move || self.read(Chart::to_table).unwrap_or_default());
-        Toolbar { session, container, show_table, labels, file_stem, data }.render()
+        Toolbar { container, show_table, labels, file_stem, data }.render()
     }
 
     fn data_table(self) -> View {

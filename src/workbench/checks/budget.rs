@@ -5,7 +5,7 @@ use faultline_i18n::{msg, tr, translate};
 use faultline_sim::{AnyWorld, link};
 
 use crate::platform::worker::SearchRequest;
-use crate::session::Session;
+use crate::session::CurrentRun;
 
 /// A configurable limit on a search.
 pub struct Budget {
@@ -109,11 +109,11 @@ impl Budgets {
     /// is loaded.
     pub fn to_request(
         self,
-        session: Session,
+        run: CurrentRun,
         property: Option<String>,
         from_cursor: bool,
     ) -> Option<SearchRequest> {
-        session.with_timeline(|timeline| {
+        run.with_timeline(|timeline| {
             let mut run = timeline.to_run();
             if !from_cursor {
                 run.cursor = 0;

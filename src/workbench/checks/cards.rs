@@ -3,7 +3,7 @@
 use faultline_sim::{LastChange, VerdictView};
 
 use super::evidence::{Evidence, Violation, use_evidence};
-use crate::session::{Session, Target, use_session};
+use crate::session::{Target, use_navigator, use_run, use_selection};
 use crate::ui::*;
 
 /// The display state of a verdict.
@@ -62,8 +62,8 @@ fn render_headline(verdict: &VerdictView) -> View {
 /// Renders a card for each property, with its verdict, source and evidence.
 #[component]
 pub fn Cards() -> impl IntoView {
-    let session = use_session();
-    let verdicts = Memo::new(move |_| session.view().verdicts.clone());
+    let run = use_run();
+    let verdicts = Memo::new(move |_| run.view().verdicts.clone());
     let evidence = use_evidence();
     move || {
         let verdicts = verdicts.get();
@@ -71,18 +71,14 @@ pub fn Cards() -> impl IntoView {
             return view! { <p class="empty-state">{tr!("This protocol has no properties to check.")}</p> };
         }
         let cards = verdicts.into_iter().enumerate().map(|(index, verdict)| {
-            render_card(session, evidence, verdict, Signal::derive(move || evidence.last_change(index)))
+            render_card(evidence, verdict, Signal::derive(move || evidence.last_change(index)))
         });
         view! { <ul class="checks cards">{cards.collect_view()}</ul> }
     }
 }
 
-fn render_card(
-    session: Session,
-    evidence: Evidence,
-    verdict: VerdictView,
-    since: Signal<Option<LastChange>>,
-) -> View {
+fn render_card(evidence: Evidence, verdict: VerdictView, since: Signal<Option<LastChange>>) -> View {
+    let (run, navigator) = (use_run(), use_navigator());
     let state = VerdictState::from_verdict(&verdict);
     let kind = match verdict.scope {
         "always" => tr!("must always hold"),
@@ -90,8 +86,8 @@ fn render_card(
         _ => tr!("can happen"),
     };
     let explanation = (!verdict.reason.is_empty())
-        .then(|| view! { <p class="verdict-reason">{session.names.read().in_text(&verdict.reason)}</p> });
-    let nodes = verdict.nodes.iter().map(|id| render_node_chip(session, id)).collect_view();
+        .then(|| view! { <p class="verdict-reason">{run.names().in_text(&verdict.reason)}</p> });
+    let nodes = verdict.nodes.iter().map(|id| render_node_chip(id)).collect_view();
     let source = verdict.source.clone();
     let class = state.class();
     let headline = render_headline(&verdict);
@@ -99,18 +95,17 @@ fn render_card(
         None | Some(LastChange::Earlier) => ().into_view(),
         Some(LastChange::Start) => view! { {tr!("since the start")}" · " },
         Some(LastChange::Event(event)) => view! {
-            <button type="button" class="link" on:click=move |_| session.seek(event)>{tr!("since event {event}")}</button>
+            <button type="button" class="link" on:click=move |_| navigator.seek(event)>{tr!("since event {event}")}</button>
             " · "
         },
     };
     // Collecting evidence scans past events, so it is skipped during playback, when `since` is `None`.
     let evidence_list = move || {
         let last_change = since.get().filter(|_| verdict.is_violated())?;
-        session
-            .with_timeline(|timeline| {
-                Violation::from_property(timeline, &session.names.read(), &verdict, Some(last_change))
-            })
-            .map(|violation| evidence.render_steps(violation))
+        run.with_timeline(|timeline| {
+            Violation::from_property(timeline, &run.names(), &verdict, Some(last_change))
+        })
+        .map(|violation| evidence.render_steps(violation))
     };
     view! {
         <li class=class>
@@ -126,20 +121,21 @@ fn render_card(
 }
 
 /// Renders a button that highlights a node on hover or focus and selects it on click.
-fn render_node_chip(session: Session, id: &str) -> View {
-    let target = untrack(|| session.cast()).find(id).map(Target::Node);
+fn render_node_chip(id: &str) -> View {
+    let (run, selection) = (use_run(), use_selection());
+    let target = untrack(|| run.cast()).find(id).map(Target::Node);
     let (click_target, hover_target, focus_target) = (target.clone(), target.clone(), target);
     view! {
         <button
             type="button"
             class="node-chip"
-            on:click=move |_| session.selected.set(click_target.clone())
-            on:mouseenter=move |_| session.highlighted.set(hover_target.clone())
-            on:mouseleave=move |_| session.highlighted.set(None)
-            on:focus=move |_| session.highlighted.set(focus_target.clone())
-            on:blur=move |_| session.highlighted.set(None)
+            on:click=move |_| selection.select(click_target.clone())
+            on:mouseenter=move |_| selection.highlight(hover_target.clone())
+            on:mouseleave=move |_| selection.highlight(None)
+            on:focus=move |_| selection.highlight(focus_target.clone())
+            on:blur=move |_| selection.highlight(None)
         >
-            {session.name(id)}
+            {run.name(id)}
         </button>
     }
 }

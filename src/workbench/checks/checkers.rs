@@ -9,7 +9,7 @@ use faultline_sim::{AnnotationRecord, Operation, Timeline};
 
 use super::evidence::{Evidence, Violation, use_evidence};
 use super::probe::use_liveness_probe;
-use crate::session::{Session, use_session};
+use crate::session::{use_navigator, use_playback, use_run};
 use crate::ui::plot::{Interval, IntervalStatus, interval_diagram};
 use crate::ui::*;
 
@@ -30,14 +30,15 @@ struct CheckedHistory {
 /// Renders the checker results, or nothing if no checker applies to the run.
 #[component]
 pub fn CheckerResults() -> impl IntoView {
-    let (session, evidence) = (use_session(), use_evidence());
+    let (run, playback) = (use_run(), use_playback());
+    let evidence = use_evidence();
     let selected = RwSignal::new(None::<&'static str>);
     // Don't recheck during playback, when the results would change too fast to read.
     let checked = Memo::new(move |previous: Option<&CheckedHistory>| match previous {
-        Some(previous) if session.playing.get() => previous.clone(),
-        _ => session.with_timeline(check_run).unwrap_or_default(),
+        Some(previous) if playback.is_playing() => previous.clone(),
+        _ => run.with_timeline(check_run).unwrap_or_default(),
     });
-    let probe = use_liveness_probe(session);
+    let probe = use_liveness_probe();
     move || {
         let CheckedHistory { operations, history, mut verdicts } = checked.get();
         verdicts.extend(probe.get());
@@ -52,15 +53,15 @@ pub fn CheckerResults() -> impl IntoView {
             .enumerate()
             .map(|(index, verdict)| render_row(verdict, index == selected_index, selected))
             .collect_view();
-        let (current, names) = (&verdicts[selected_index], session.names.read());
+        let (current, names) = (&verdicts[selected_index], run.names());
         view! {
             <section class="check-part" aria-labelledby="judges-heading">
                 <h2 id="judges-heading">{tr!("Checker results")}</h2>
                 <ul class="checks client-verdicts" role="list">{items}</ul>
-                <p class="result-summary checker-result" role="status">{render_explanation(&names, current)}{render_last_change(session, current, &operations)}</p>
+                <p class="result-summary checker-result" role="status">{render_explanation(&names, current)}{render_last_change(current, &operations)}</p>
                 {(1..=MAX_OPERATIONS).contains(&operations.len()).then(|| render_intervals(&names, &operations, current))}
                 {history.map(|history| render_order(&names, &history, current))}
-                {render_evidence(session, evidence, current, &operations)}
+                {render_evidence(evidence, current, &operations)}
             </section>
         }
     }
@@ -121,9 +122,10 @@ fn violating_event(verdict: &CheckResult, operations: &[Operation]) -> Option<u3
 }
 
 /// Renders when the verdict last changed. A safety property that holds now has held since the start.
-fn render_last_change(session: Session, verdict: &CheckResult, operations: &[Operation]) -> View {
+fn render_last_change(verdict: &CheckResult, operations: &[Operation]) -> View {
+    let navigator = use_navigator();
     if let Some(event) = violating_event(verdict, operations) {
-        let seek = move |_| session.seek(event);
+        let seek = move |_| navigator.seek(event);
         return view! { " " <button type="button" class="link" on:click=seek>{tr!("Since event {event}")}</button>"." };
     }
     let always_held = verdict.holds == Some(true) && verdict.is_violation_permanent();
@@ -131,17 +133,12 @@ fn render_last_change(session: Session, verdict: &CheckResult, operations: &[Ope
 }
 
 /// Renders links to the evidence for a violated verdict.
-fn render_evidence(
-    session: Session,
-    evidence: Evidence,
-    verdict: &CheckResult,
-    operations: &[Operation],
-) -> View {
+fn render_evidence(evidence: Evidence, verdict: &CheckResult, operations: &[Operation]) -> View {
+    let run = use_run();
     let is_violated = verdict.holds == Some(false);
-    let collect = |timeline: &Timeline| {
-        Violation::from_check_result(timeline, &session.names.read(), verdict, operations)
-    };
-    let violation = is_violated.then(|| untrack(|| session.with_timeline(collect))).flatten();
+    let collect =
+        |timeline: &Timeline| Violation::from_check_result(timeline, &run.names(), verdict, operations);
+    let violation = is_violated.then(|| untrack(|| run.with_timeline(collect))).flatten();
     violation
         .filter(|violation| !violation.steps.is_empty())
         .map(|violation| evidence.render_steps(violation))

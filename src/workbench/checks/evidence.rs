@@ -12,7 +12,9 @@ use faultline_scene::Names;
 use faultline_sim::{Event, EventKind, LastChange, Operation, Timeline, VerdictView};
 
 use super::verdict_history::VerdictHistory;
-use crate::session::{Session, Target};
+use crate::session::{
+    CurrentRun, Playback, Selection, Target, use_navigator, use_playback, use_run, use_selection,
+};
 use crate::ui::widgets::event_chain::ChainItem;
 use crate::ui::widgets::{focus_on, when_fetched};
 use crate::ui::*;
@@ -168,7 +170,9 @@ fn step_for_mark(timeline: &Timeline, names: &Names, mark: MilestoneRef) -> Opti
 /// A handle to the evidence for the page's run.
 #[derive(Clone, Copy)]
 pub struct Evidence {
-    session: Session,
+    run: CurrentRun,
+    playback: Playback,
+    selection: Selection,
     /// `None` until the chunk that computes the evidence has loaded.
     memos: RwSignal<Option<EvidenceMemos>>,
     selected: RwSignal<Option<Violation>>,
@@ -188,41 +192,45 @@ pub fn use_evidence() -> Evidence {
 }
 
 impl Evidence {
-    /// Provides the evidence for `session` as context.
-    pub fn provide(session: Session) {
-        let evidence = Evidence { session, memos: RwSignal::new(None), selected: RwSignal::new(None) };
+    /// Provides the evidence for the page's run as context.
+    pub fn provide() {
+        let evidence = Evidence {
+            run: use_run(),
+            playback: use_playback(),
+            selection: use_selection(),
+            memos: RwSignal::new(None),
+            selected: RwSignal::new(None),
+        };
         provide_context(evidence);
         when_fetched(load_tracker, move |start_tracking| start_tracking(evidence));
     }
 
     fn start_tracking(self) {
-        let Evidence { session, selected, memos } = self;
+        let Evidence { selected, memos, .. } = self;
         // Don't recompute during playback, when the result would change too fast to read.
         let history = Memo::new(move |previous: Option<&Option<VerdictHistory>>| {
             let previous = previous.and_then(Option::as_ref);
-            if session.playing.get() {
+            if self.playback.is_playing() {
                 return previous.cloned();
             }
-            let holds = session.view().verdicts.iter().map(|verdict| verdict.holds).collect();
-            let run_id = session.events_revision();
-            session.with_timeline(|timeline| VerdictHistory::at_cursor(previous, timeline, run_id, holds))
+            let holds = self.run.view().verdicts.iter().map(|verdict| verdict.holds).collect();
+            let run_id = self.run.events_revision();
+            self.run.with_timeline(|timeline| VerdictHistory::at_cursor(previous, timeline, run_id, holds))
         });
         let highlights = Memo::new(move |_| {
-            let view = session.view();
+            let view = self.run.view();
             let mut highlights = Highlights::default();
             for (index, verdict) in
                 view.verdicts.iter().enumerate().filter(|(_, verdict)| verdict.is_violated())
             {
-                let since = last_change(session, history, index);
-                session.with_timeline(|timeline| {
-                    highlights.add(
-                        &Violation::from_property(timeline, &session.names.read(), verdict, since),
-                        timeline,
-                    )
+                let since = last_change(self.playback, history, index);
+                self.run.with_timeline(|timeline| {
+                    highlights
+                        .add(&Violation::from_property(timeline, &self.run.names(), verdict, since), timeline)
                 });
             }
-            if let Some(violation) = valid_selection(session, selected) {
-                session.with_timeline(|timeline| highlights.add(&violation, timeline));
+            if let Some(violation) = valid_selection(self.run, selected) {
+                self.run.with_timeline(|timeline| highlights.add(&violation, timeline));
             }
             highlights
         });
@@ -236,7 +244,7 @@ impl Evidence {
 
     /// Returns when the verdict at `index` last changed, or `None` during playback.
     pub fn last_change(self, index: usize) -> Option<LastChange> {
-        last_change(self.session, self.memos.get()?.history, index)
+        last_change(self.playback, self.memos.get()?.history, index)
     }
 
     /// Returns `true` if `node` is highlighted.
@@ -251,7 +259,7 @@ impl Evidence {
 
     /// Returns the violation that the learner selected.
     pub fn selected(self) -> Option<Violation> {
-        valid_selection(self.session, self.selected)
+        valid_selection(self.run, self.selected)
     }
 
     /// Keeps `violation` highlighted, or clears the selection if it is `None`.
@@ -262,9 +270,8 @@ impl Evidence {
     /// Selects `violation` and seeks to `event`.
     fn go_to(self, violation: &Violation, event: u32) {
         self.selected.set(Some(violation.clone()));
-        self.session.highlighted.set(None);
-        self.session.pause();
-        self.session.seek(event);
+        self.selection.highlight(None);
+        self.playback.pause_at(event);
         // Seeking rerenders the list, so restore keyboard focus to the same step.
         request_animation_frame(move || {
             focus_on(&format!(".evidence-panel [data-piece=\"{event}\"]"));
@@ -275,10 +282,9 @@ impl Evidence {
     pub fn render_steps(self, violation: Violation) -> View {
         let name = tr!("Evidence: {property}", property = violation.name);
         let stored = StoredValue::new(violation.clone());
-        let highlighted = self.session.highlighted;
         let item = move |ChainItem { event, relation, text, time }: ChainItem| {
-            let highlight = move |on: bool| highlighted.set(on.then_some(Target::Event(event)));
-            let is_current = move || self.session.cursor() == event;
+            let highlight = move |on: bool| self.selection.highlight(on.then_some(Target::Event(event)));
+            let is_current = move || self.run.cursor() == event;
             view! {
                 <li class="step">
                     <button
@@ -305,11 +311,12 @@ impl Evidence {
 
     /// Renders the selected violation, which stays visible until dismissed.
     pub fn render_selected(self) -> View {
+        let navigator = use_navigator();
         let render = move |violation: Violation| {
             let cursor = violation.cursor;
-            let back = (self.session.cursor() != cursor).then(|| {
+            let back = (self.run.cursor() != cursor).then(|| {
                 view! {
-                    <button type="button" class="btn" on:click=move |_| self.session.seek(cursor)>
+                    <button type="button" class="btn" on:click=move |_| navigator.seek(cursor)>
                         {tr!("Back to event {event}", event = cursor)}
                     </button>
                 }
@@ -330,18 +337,21 @@ impl Evidence {
     }
 }
 
-fn last_change(session: Session, history: Memo<Option<VerdictHistory>>, index: usize) -> Option<LastChange> {
+fn last_change(
+    playback: Playback,
+    history: Memo<Option<VerdictHistory>>,
+    index: usize,
+) -> Option<LastChange> {
     let since = history.with(|history| history.as_ref()?.last_changes.get(index).copied());
-    since.filter(|_| !session.playing.get())
+    since.filter(|_| !playback.is_playing())
 }
 
 /// Returns the selected violation, provided that its events are still part of the current branch.
-fn valid_selection(session: Session, selected: RwSignal<Option<Violation>>) -> Option<Violation> {
+fn valid_selection(run: CurrentRun, selected: RwSignal<Option<Violation>>) -> Option<Violation> {
     let violation = selected.get()?;
-    session.events_revision();
-    let branch =
-        session.with_timeline(|timeline| timeline.branches().iter().position(|branch| branch.current));
-    (branch.flatten() == Some(violation.branch) && session.len() >= violation.cursor).then_some(violation)
+    run.events_revision();
+    let branch = run.with_timeline(|timeline| timeline.branches().iter().position(|branch| branch.current));
+    (branch.flatten() == Some(violation.branch) && run.len() >= violation.cursor).then_some(violation)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use super::budget::Budgets;
 use crate::platform::worker::{self, Finding, SearchEnd, SearchProgress, SearchReport, WorkerTask};
-use crate::session::{Session, use_session};
+use crate::session::{CurrentRun, Playback, use_playback, use_run};
 use crate::ui::*;
 
 /// The progress or result of a hint's search.
@@ -20,7 +20,8 @@ enum HintState {
 /// A series of searches, each looking for a shorter counterexample than the best so far.
 #[derive(Clone, Copy)]
 struct Hint {
-    session: Session,
+    run: CurrentRun,
+    playback: Playback,
     state: RwSignal<HintState>,
     /// The session revision that the hint applies to.
     revision: RwSignal<u64>,
@@ -30,9 +31,9 @@ struct Hint {
 
 impl Hint {
     fn start(self) {
-        self.session.pause();
+        self.playback.pause();
         self.revealed.set(false);
-        self.revision.set(untrack(|| self.session.revision()));
+        self.revision.set(untrack(|| self.run.revision()));
         self.state.set(HintState::Searching);
         self.search(0, None, vec![]);
     }
@@ -44,7 +45,7 @@ impl Hint {
             return self.finish(best.map_or(HintState::NotFound(searched_bounds), HintState::Found));
         };
         let budgets = best.as_ref().map_or(budgets, |best| budgets.shorter_than(best.steps));
-        let Some(request) = untrack(|| budgets.to_request(self.session, None, true)) else { return };
+        let Some(request) = untrack(|| budgets.to_request(self.run, None, true)) else { return };
         let mut previous_rounds = Some((best, searched_bounds));
         let on_progress = move |progress| match progress {
             SearchProgress::Ready | SearchProgress::Progress(_) => {}
@@ -65,7 +66,7 @@ impl Hint {
     }
 
     fn finish(self, state: HintState) {
-        self.session.announce(describe_distance(&state));
+        announce(describe_distance(&state));
         self.state.set(state);
     }
 }
@@ -73,17 +74,19 @@ impl Hint {
 /// Renders the distance to a violation and, on request, the next step toward it.
 #[component]
 pub fn DistanceHint() -> impl IntoView {
+    let run = use_run();
     let hint = Hint {
-        session: use_session(),
+        run,
+        playback: use_playback(),
         state: RwSignal::new(HintState::Idle),
         revision: RwSignal::new(0),
         revealed: RwSignal::new(false),
         task: StoredValue::new(None),
     };
-    let Hint { session, state, revealed, .. } = hint;
+    let Hint { state, revealed, .. } = hint;
     // A hint is valid only for the state that it was computed from.
     effect(move |_| {
-        let revision = session.revision();
+        let revision = run.revision();
         if revision != hint.revision.get_untracked()
             && state.with_untracked(|state| *state != HintState::Idle)
         {
@@ -92,7 +95,7 @@ pub fn DistanceHint() -> impl IntoView {
         }
     });
     let next_step_view = move || {
-        let step = session.names.read().in_text(&state.with(next_step)?);
+        let step = run.names().in_text(&state.with(next_step)?);
         Some(if revealed.get() {
             view! { <p class="distance-result" role="status">{tr!("Next: {step}")}</p> }
         } else {

@@ -3,7 +3,7 @@
 use super::search_form::format_stats;
 use super::search_panel::{Outcome, SearchPanel, summarize};
 use crate::platform::worker::SearchEnd;
-use crate::session::use_session;
+use crate::session::use_run;
 use crate::ui::*;
 
 /// Renders the search results, newest first.
@@ -32,7 +32,7 @@ fn render_outcome(search_panel: SearchPanel, outcome: Outcome) -> View {
         SearchEnd::Exhausted => ("outcome good", "✓"),
         _ => ("outcome open", "○"),
     };
-    let names = use_session().names.read();
+    let names = use_run().names();
     let heading = names.in_text(&summarize(&result));
     let counterexample = result.finding.clone().map(|finding| {
         let steps = finding.narration.into_iter().map(|sentence| view! { <li>{names.in_text(&sentence)}</li> }).collect_view();

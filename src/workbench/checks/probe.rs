@@ -6,7 +6,7 @@ use faultline_model::{Checker, Duration};
 use faultline_sim::Timeline;
 use gloo_timers::future::TimeoutFuture;
 
-use crate::session::Session;
+use crate::session::{use_playback, use_run};
 use crate::ui::*;
 
 /// Virtual time allowed for a response. It covers any protocol's timeout after a few doublings.
@@ -20,11 +20,12 @@ const DEBOUNCE_MS: u32 = 300;
 
 /// Returns the liveness verdict at the cursor, recomputed shortly after playback pauses. The value is `None`
 /// if no node accepts requests.
-pub fn use_liveness_probe(session: Session) -> Signal<Option<CheckResult>> {
+pub fn use_liveness_probe() -> Signal<Option<CheckResult>> {
+    let (run, playback) = (use_run(), use_playback());
     let verdict = RwSignal::new(None::<CheckResult>);
     let generation = StoredValue::new(0_u32);
     effect(move |_| {
-        let (revision, playing) = (session.revision(), session.playing.get());
+        let (revision, playing) = (run.revision(), playback.is_playing());
         let current = generation.try_update_value(|generation| {
             *generation += 1;
             *generation
@@ -38,7 +39,7 @@ pub fn use_liveness_probe(session: Session) -> Signal<Option<CheckResult>> {
             if is_stale() {
                 return;
             }
-            let started = untrack(|| session.with_timeline(start_probe)).flatten();
+            let started = untrack(|| run.with_timeline(start_probe)).flatten();
             let Some((request, started)) = started else { return verdict.set(None) };
             let mut probe = match started {
                 Ok(probe) => probe,

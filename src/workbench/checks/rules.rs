@@ -4,21 +4,21 @@ use faultline_catalog::{self as catalog, KnobInfo, ProtocolInfo};
 use faultline_model::KnobKind;
 
 use super::search_panel::disabled_rules;
-use crate::session::{Session, SessionError, Severity, use_session};
+use crate::session::{CurrentRun, RunEditor, SessionError, use_current_lesson, use_editor, use_run};
 use crate::ui::*;
 
 /// Renders the rule switches, or a link to the sandbox if a lesson controls the rules.
 #[component]
 pub fn Rules() -> impl IntoView {
-    let session = use_session();
+    let (run, current_lesson) = (use_run(), use_current_lesson());
     let slug = Memo::new(move |_| {
-        session.events_revision();
-        session.scenario().map(|scenario| scenario.protocol).unwrap_or_default()
+        run.events_revision();
+        run.scenario().map(|scenario| scenario.protocol).unwrap_or_default()
     });
-    let in_lesson = Memo::new(move |_| session.lesson_screen().is_some());
+    let in_lesson = Memo::new(move |_| current_lesson.screen().is_some());
     let disabled = Memo::new(move |_| {
-        session.events_revision();
-        disabled_rules(session)
+        run.events_revision();
+        disabled_rules(run)
     });
     move || {
         let Ok(info) = catalog::describe(&slug.get()) else { return ().into_view() };
@@ -40,7 +40,7 @@ pub fn Rules() -> impl IntoView {
                 let enabled = Signal::derive(move || {
                     disabled.with(|disabled| !disabled.iter().any(|rule| rule == name))
                 });
-                render_switch(session, name, source, sentence, enabled)
+                render_switch(name, source, sentence, enabled)
             });
             view! {
                 <p class="panel-lead">{tr!("Toggling a rule restarts the run with the same seed.")}</p>
@@ -68,21 +68,16 @@ fn rule_knobs(info: &ProtocolInfo) -> Vec<(KnobInfo, String, String)> {
     info.knobs.iter().filter_map(describe).collect()
 }
 
-fn render_switch(
-    session: Session,
-    name: &'static str,
-    source: String,
-    sentence: String,
-    enabled: Signal<bool>,
-) -> View {
+fn render_switch(name: &'static str, source: String, sentence: String, enabled: Signal<bool>) -> View {
+    let (run, editor) = (use_run(), use_editor());
     let label = source.clone();
     let on_change = move |event| {
         let enabled = event_target_checked(&event);
-        if let Err(SessionError(message)) = set_rule(session, name, enabled) {
-            session.notify(Severity::Warning, message);
+        if let Err(SessionError(message)) = set_rule(run, editor, name, enabled) {
+            notify(Severity::Warning, message);
             return;
         }
-        session.announce(if enabled {
+        announce(if enabled {
             tr!("{rule} is on. The run has restarted.", rule = label)
         } else {
             tr!("{rule} is off. The run has restarted.", rule = label)
@@ -101,11 +96,11 @@ fn render_switch(
 }
 
 /// Restarts the scenario with the rule `name` enabled or disabled.
-fn set_rule(session: Session, name: &str, enabled: bool) -> Result<(), SessionError> {
-    let Some(mut scenario) = untrack(|| session.scenario()) else { return Ok(()) };
+fn set_rule(run: CurrentRun, editor: RunEditor, name: &str, enabled: bool) -> Result<(), SessionError> {
+    let Some(mut scenario) = untrack(|| run.scenario()) else { return Ok(()) };
     scenario.overrides.retain(|(knob, _)| knob != name);
     if !enabled {
         scenario.overrides.push((name.to_owned(), "off".to_owned()));
     }
-    session.load(scenario)
+    editor.load(scenario)
 }

@@ -5,19 +5,19 @@ use faultline_model::format;
 use super::budget::{BUDGETS, Budget, MAX_MEMORY_MIB};
 use super::search_panel::{SearchPanel, SearchStatus};
 use crate::platform::worker::SearchStats;
-use crate::session::use_session;
+use crate::session::use_run;
 use crate::ui::*;
 
 /// Renders the search form and the progress of the running search.
 #[component]
 pub fn SearchForm() -> impl IntoView {
-    let (session, search_panel) = (use_session(), expect_context::<SearchPanel>());
+    let (run, search_panel) = (use_run(), expect_context::<SearchPanel>());
     let invariants = Memo::new(move |_| {
-        let view = session.view();
+        let view = run.view();
         let invariants = view.verdicts.iter().filter(|verdict| verdict.scope == "always");
         invariants.map(|verdict| (verdict.property.clone(), verdict.sentence.clone())).collect::<Vec<_>>()
     });
-    let server_count = Memo::new(move |_| session.view().nodes.iter().filter(|node| !node.is_client).count());
+    let server_count = Memo::new(move |_| run.view().nodes.iter().filter(|node| !node.is_client).count());
     let error = RwSignal::new(String::new());
     let options = move || {
         let selected_id = search_panel.property.get_untracked();

@@ -6,7 +6,7 @@ use faultline_sim::link;
 
 use super::budget::Budgets;
 use crate::platform::worker::{self, SearchEnd, SearchProgress, SearchReport, SearchStats, WorkerTask};
-use crate::session::{Session, SessionError, Severity};
+use crate::session::{CurrentRun, RunEditor, SessionError, use_editor, use_run};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
 
@@ -39,7 +39,8 @@ const MAX_OUTCOMES: usize = 8;
 /// A handle to the page's search state.
 #[derive(Clone, Copy)]
 pub struct SearchPanel {
-    session: Session,
+    run: CurrentRun,
+    editor: RunEditor,
     /// The search bounds.
     pub budgets: RwSignal<Budgets>,
     /// The property to check, or an empty string for all invariants.
@@ -54,9 +55,10 @@ pub struct SearchPanel {
 }
 
 /// Provides the page's search state as context.
-pub fn provide(session: Session) {
+pub fn provide() {
     provide_context(SearchPanel {
-        session,
+        run: use_run(),
+        editor: use_editor(),
         budgets: RwSignal::new(Budgets::default()),
         property: RwSignal::new(String::new()),
         from_cursor: RwSignal::new(false),
@@ -79,14 +81,14 @@ impl SearchPanel {
         let (goal, config) =
             untrack(|| (self.describe_goal(target.as_deref()), self.describe_config(from_cursor)));
         let budgets = self.budgets.get_untracked();
-        let Some(request) = untrack(|| budgets.to_request(self.session, target, from_cursor)) else { return };
+        let Some(request) = untrack(|| budgets.to_request(self.run, target, from_cursor)) else { return };
         self.status.set(SearchStatus::Searching(SearchStats::default()));
-        self.session.announce(tr!("Searching"));
+        announce(tr!("Searching"));
         let task = worker::start_search(request, move |progress| match progress {
             SearchProgress::Ready => {}
             SearchProgress::Progress(stats) => self.status.set(SearchStatus::Searching(stats)),
             SearchProgress::Failed(message) => {
-                self.session.announce(&message);
+                announce(&message);
                 self.status.set(SearchStatus::Failed(message));
                 self.release_task();
             }
@@ -108,7 +110,7 @@ impl SearchPanel {
     pub fn cancel(self) {
         self.task.set_value(None);
         self.status.set(SearchStatus::Idle);
-        self.session.announce(tr!("Search canceled."));
+        announce(tr!("Search canceled."));
     }
 
     /// Drops the worker task asynchronously, because the caller is running inside that task's callback.
@@ -119,7 +121,7 @@ impl SearchPanel {
     }
 
     fn record_outcome(self, mut outcome: Outcome) {
-        self.session.announce(summarize(&outcome.result));
+        announce(summarize(&outcome.result));
         self.outcomes.update(|outcomes| {
             outcome.number = outcomes.first().map_or(1, |last| last.number + 1);
             outcomes.insert(0, outcome);
@@ -144,11 +146,11 @@ impl SearchPanel {
                 if from_start {
                     run.cursor = counterexample.base;
                 }
-                self.session.open_as_branch(&run, counterexample.base)
+                self.editor.open_as_branch(&run, counterexample.base)
             });
         match result {
-            Err(SessionError(message)) => self.session.notify(Severity::Warning, message),
-            Ok(is_branch) => self.session.announce(match (is_branch, from_start) {
+            Err(SessionError(message)) => notify(Severity::Warning, message),
+            Ok(is_branch) => announce(match (is_branch, from_start) {
                 (true, true) => tr!("Opened on a new branch. Step through it."),
                 (true, false) => tr!("Opened on a new branch. The next event causes the violation."),
                 (false, true) => tr!("Opened as a new run. Step through it."),
@@ -159,20 +161,20 @@ impl SearchPanel {
 
     fn describe_goal(self, property: Option<&str>) -> String {
         let Some(property) = property else { return tr!("any invariant").to_owned() };
-        let view = self.session.view();
+        let view = self.run.view();
         let verdict = view.verdicts.iter().find(|verdict| verdict.property == property);
         verdict.map_or(property, |verdict| translate(&verdict.sentence)).to_owned()
     }
 
     fn describe_config(self, from_cursor: bool) -> String {
-        let Some(scenario) = self.session.scenario() else { return String::new() };
+        let Some(scenario) = self.run.scenario() else { return String::new() };
         let mut parts: Vec<String> =
-            disabled_rules(self.session).into_iter().map(|rule| tr!("{rule} off")).collect();
+            disabled_rules(self.run).into_iter().map(|rule| tr!("{rule} off")).collect();
         if parts.is_empty() {
             parts.push(tr!("all rules on").to_owned());
         }
         parts.push(trn!("{n} server", "{n} servers", scenario.nodes));
-        parts.push(match self.session.cursor() {
+        parts.push(match self.run.cursor() {
             cursor if from_cursor && cursor > 0 => tr!("from event {event}", event = cursor),
             _ => tr!("from the start").to_owned(),
         });
@@ -181,8 +183,8 @@ impl SearchPanel {
 }
 
 /// Returns the names of the rules that are disabled in the current run. This read is tracked.
-pub fn disabled_rules(session: Session) -> Vec<String> {
-    let Some(scenario) = session.scenario() else { return vec![] };
+pub fn disabled_rules(run: CurrentRun) -> Vec<String> {
+    let Some(scenario) = run.scenario() else { return vec![] };
     let knobs = catalog::describe(&scenario.protocol).map(|info| info.knobs).unwrap_or_default();
     let is_rule = |name: &str| {
         knobs.iter().any(|knob| knob.knob.name == name && matches!(knob.knob.kind, KnobKind::Rule { .. }))

@@ -8,7 +8,7 @@ use faultline_sim::{Comparison, Timeline};
 use leptos::ev;
 use leptos::html::Div;
 
-use crate::session::Session;
+use crate::session::use_playback;
 use crate::ui::widgets::hue_attr;
 use crate::ui::*;
 use crate::workbench::spacetime::{DiagramModel, Drawing, Frame, gutter_width};
@@ -106,7 +106,8 @@ fn apply_key((left, span): (f64, f64), key: &str, end: f64) -> Option<(f64, f64)
 }
 
 /// Renders both diagrams with their pan and zoom controls.
-pub fn render_diagrams(session: Session, pair: Arc<BranchPair>) -> View {
+pub fn render_diagrams(pair: Arc<BranchPair>) -> View {
+    let playback = use_playback();
     let container = NodeRef::<Div>::new();
     let ElementSize { width, .. } = use_element_size(container);
     let window = RwSignal::new(pair.initial_window());
@@ -143,7 +144,7 @@ pub fn render_diagrams(session: Session, pair: Arc<BranchPair>) -> View {
     };
     let now = move || {
         let (left, span) = window.get();
-        let x = gutter + (session.display_time.get() - left) * (width.get() - gutter).max(1.0) / span;
+        let x = gutter + (playback.time_us() - left) * (width.get() - gutter).max(1.0) / span;
         format!("translate({:.1},0)", x.max(gutter - 2.0))
     };
     view! {

@@ -7,7 +7,7 @@ use faultline_scene::Names;
 use faultline_sim::{BranchView, Comparison, NodeView, Timeline, VerdictView};
 
 use super::branch_diagrams::{BranchPair, render_diagrams};
-use crate::session::{Session, use_session};
+use crate::session::{use_run, use_selection};
 use crate::ui::*;
 use crate::workbench::spacetime::DiagramModel;
 use crate::workbench::transport::fork_origin;
@@ -30,25 +30,25 @@ struct Row {
 /// The branch comparison panel.
 #[component]
 pub fn Compare() -> impl IntoView {
-    let session = use_session();
+    let (run, selection) = (use_run(), use_selection());
     let branches = Memo::new(move |_| {
-        session.events_revision();
-        untrack(|| session.branches())
+        run.events_revision();
+        untrack(|| run.branches())
     });
     let pair =
-        Memo::new(move |_| branches.with(|branches| branches_to_compare(branches, session.compared.get())));
+        Memo::new(move |_| branches.with(|branches| branches_to_compare(branches, selection.compared())));
     let results = Memo::new(move |_| {
-        session.events_revision();
+        run.events_revision();
         let (a, b) = pair.get()?;
-        untrack(|| session.with_timeline(|timeline| compare_branches(timeline, &session.names.read(), a, b)))
+        untrack(|| run.with_timeline(|timeline| compare_branches(timeline, &run.names(), a, b)))
     });
-    let model = DiagramModel::for_session(session);
+    let model = DiagramModel::for_current_run();
     let diagrams = move || {
         let (results, pair) = (results.get()?, pair.get()?);
         let build = |timeline: &Timeline| {
             model.with(|model| Arc::new(BranchPair::new(timeline, model, pair, &results.comparison)))
         };
-        untrack(|| session.with_timeline(build))
+        untrack(|| run.with_timeline(build))
     };
     move || match pair.get() {
         None => view! {
@@ -59,12 +59,12 @@ pub fn Compare() -> impl IntoView {
         Some(_) => view! {
             <div class="compare">
                 <div class="history-bar">
-                    {branch_menu(session, branches, pair, "A", 0)}
-                    {branch_menu(session, branches, pair, "B", 1)}
+                    {branch_menu(branches, pair, "A", 0)}
+                    {branch_menu(branches, pair, "B", 1)}
                     <p class="history-status" role="status">{move || results.get().map(|results| results.comparison.summary)}</p>
                 </div>
                 <div class="compare-body">
-                    {move || diagrams().map(|sides| render_diagrams(session, sides))}
+                    {move || diagrams().map(render_diagrams)}
                     {move || results.get().map(table)}
                 </div>
             </div>
@@ -89,18 +89,18 @@ fn branches_to_compare(branches: &[BranchView], selected: Option<(usize, usize)>
 
 /// Renders the menu that selects branch A (`side` 0) or B (`side` 1).
 fn branch_menu(
-    session: Session,
     branches: Memo<Vec<BranchView>>,
     pair: Memo<Option<(usize, usize)>>,
     letter: &'static str,
     side: usize,
 ) -> View {
+    let (run, selection) = (use_run(), use_selection());
     let selected = move || pair.get().map(|(a, b)| [a, b][side]);
     let option = move |branch: BranchView| {
         let index = branch.index;
         view! {
             <option value=index selected=move || selected() == Some(index)>
-                {format!("{} · {}", index + 1, session.names.read().in_text(&branch.label))}
+                {format!("{} · {}", index + 1, run.names().in_text(&branch.label))}
             </option>
         }
     };
@@ -108,7 +108,7 @@ fn branch_menu(
         let (Ok(index), Some((a, b))) = (event_target_value(&event).parse(), pair.get_untracked()) else {
             return;
         };
-        session.compared.set(Some(if side == 0 { (index, b) } else { (a, index) }));
+        selection.compare(Some(if side == 0 { (index, b) } else { (a, index) }));
     };
     view! {
         <label class="compare-side">

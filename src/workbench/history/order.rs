@@ -18,7 +18,7 @@ use faultline_scene::{Face, art};
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use wasm_bindgen::JsCast;
 
-use crate::session::{Session, use_session};
+use crate::session::{StageSetup, use_controller, use_run, use_stage_setup};
 use crate::ui::widgets::{hue_attr, when_fetched};
 use crate::ui::*;
 
@@ -50,32 +50,31 @@ enum Progress {
 /// The exercise for the current run's history. Notifies the session when it is solved.
 #[component]
 pub fn OrderingExercise() -> impl IntoView {
-    let session = use_session();
+    let (run, controller) = (use_run(), use_controller());
     let history = Memo::new(move |_| {
-        session.events_revision();
-        let operations = untrack(|| session.with_timeline(|timeline| timeline.world().history()))?;
+        run.events_revision();
+        let operations = untrack(|| run.with_timeline(|timeline| timeline.world().history()))?;
         simplify(&History::from_run(&operations).ok()?).ok()
     });
-    let on_solved = Callback::new(move |()| _ = session.send(faultline_player::player::Input::Ordered));
+    let on_solved = Callback::new(move |()| _ = controller.send(faultline_player::player::Input::Ordered));
     move || {
-        history
-            .get()
-            .map(|history| Exercise::new(session, history, on_solved).with_solution().view())
-            .unwrap_or_else(|| {
+        history.get().map(|history| Exercise::new(history, on_solved).with_solution().view()).unwrap_or_else(
+            || {
                 view! { <p class="empty-state">{tr!("No client requests yet.")}</p> }
-            })
+            },
+        )
     }
 }
 
 /// Renders the exercise for an imported history.
-pub fn for_history(session: Session, history: History) -> View {
-    Exercise::new(session, history, Callback::new(|()| ())).view()
+pub fn for_history(history: History) -> View {
+    Exercise::new(history, Callback::new(|()| ())).view()
 }
 
 /// The state of the exercise.
 #[derive(Clone, Copy)]
 struct Exercise {
-    session: Session,
+    setup: StageSetup,
     history: StoredValue<History>,
     model: Model,
     /// The linearization point of each operation, as a fractional event number.
@@ -92,13 +91,13 @@ struct Exercise {
 }
 
 impl Exercise {
-    fn new(session: Session, history: History, on_solved: Callback<()>) -> Exercise {
+    fn new(history: History, on_solved: Callback<()>) -> Exercise {
         // Prefetch the checker, so that a claim is answered at once.
         when_fetched(load_checker, drop);
         let model = history.model();
         let points = RwSignal::new(default_points(&history));
         Exercise {
-            session,
+            setup: use_stage_setup(),
             history: StoredValue::new(history),
             model,
             points,
@@ -113,7 +112,7 @@ impl Exercise {
 
     /// Makes the exercise display its solution while the lesson asks for it, and start over afterward.
     fn with_solution(self) -> Exercise {
-        let is_solved = Memo::new(move |_| self.session.config.with(|config| config.solves_ordering));
+        let is_solved = Memo::new(move |_| self.setup.config().solves_ordering);
         effect(move |_| {
             if !is_solved.get() {
                 self.points.set(self.history.with_value(default_points));
@@ -187,7 +186,7 @@ impl Exercise {
             self.progress.set(Progress::Unsolved);
         }
         if self.order.get_untracked() != old_order {
-            self.session.announce(untrack(|| self.feedback()));
+            announce(untrack(|| self.feedback()));
         }
     }
 
@@ -211,7 +210,7 @@ impl Exercise {
     fn judge_claim(self, conflict: Option<Vec<usize>>) {
         self.progress.set(if conflict.is_some() { Progress::Impossible } else { Progress::WrongClaim });
         self.conflicting.set(conflict.unwrap_or_default());
-        self.session.announce(untrack(|| self.feedback()));
+        announce(untrack(|| self.feedback()));
         if self.progress.get_untracked() == Progress::Impossible {
             self.on_solved.run(());
         }
@@ -293,16 +292,17 @@ impl Exercise {
 
     /// Renders the drawing that the lesson gives a client, if any.
     fn portrait(self, process: &str) -> Option<View> {
-        let view = untrack(|| self.session.view());
+        let run = use_run();
+        let view = untrack(|| run.view());
         let node = view.nodes.iter().find(|node| node.id == process)?;
-        let part = self.session.staging.with_untracked(|staging| staging.casting.part(node));
+        let part = untrack(|| self.setup.staging().casting.part(node));
         let svg = art::svg(part.drawing?, Face::Fine, part.color.unwrap_or(node.hue), PORTRAIT_PX);
         Some(view! { <span prop:innerHTML=svg></span> })
     }
 
     /// Returns the `data-hue` of the value in `text`, so that a read matches the stretch of time that explains it.
     fn hue_of(self, text: &str) -> &'static str {
-        let hue = self.session.staging.with_untracked(|staging| staging.casting.color_of(&[text]));
+        let hue = untrack(|| self.setup.staging().casting.color_of(&[text]));
         hue_attr(hue.unwrap_or(Hue::Blue))
     }
 

@@ -7,7 +7,7 @@ use leptos::html::Div;
 
 use super::scroll::{scroll_to_reveal, visible_rows};
 use super::why::Why;
-use crate::session::{Session, Target, use_session};
+use crate::session::{CurrentRun, Playback, Target, use_playback, use_run, use_selection};
 use crate::ui::widgets::event_chain::select;
 use crate::ui::widgets::{focus_on, preserve_focus};
 use crate::ui::*;
@@ -19,9 +19,9 @@ const ROW_PX: f64 = 62.0;
 /// The contents of the Events tab.
 #[component]
 pub fn Events() -> impl IntoView {
-    let session = use_session();
-    let selected = Memo::new(move |_| match session.selected.get() {
-        Some(Target::Event(event)) => session.event(event).map(|_| event),
+    let (run, selection) = (use_run(), use_selection());
+    let selected = Memo::new(move |_| match selection.selected() {
+        Some(Target::Event(event)) => run.event(event).map(|_| event),
         _ => None,
     });
     move || match selected.get() {
@@ -33,15 +33,15 @@ pub fn Events() -> impl IntoView {
 /// A virtualized list of the events.
 #[component]
 fn EventList() -> impl IntoView {
-    let session = use_session();
+    let (run, playback) = (use_run(), use_playback());
     let container = NodeRef::<Div>::new();
     let ElementSize { height, .. } = use_element_size(container);
     let top = RwSignal::new(0.0);
-    let count = Memo::new(move |_| (session.len() - session.start()) as usize);
+    let count = Memo::new(move |_| (run.len() - run.start()) as usize);
     let rows = Memo::new(move |_| visible_rows(count.get(), ROW_PX, top.get(), height.get()));
     // Keep the event at the cursor in view.
     effect(move |_| {
-        let (cursor, viewport_px) = ((session.cursor() - session.start()) as usize, height.get());
+        let (cursor, viewport_px) = ((run.cursor() - run.start()) as usize, height.get());
         let Some(list) = container.get() else { return };
         let scroll_top = f64::from(list.scroll_top());
         if let Some(to) =
@@ -57,10 +57,10 @@ fn EventList() -> impl IntoView {
     };
     // Event numbers are reused across branches and runs, so the key includes the event's identity and wording.
     let row_keys = Memo::new(move |_| {
-        let branch = session.branches().iter().position(|branch| branch.current);
+        let branch = run.branches().iter().position(|branch| branch.current);
         let key = |row: usize| {
-            let number = session.start() + row as u32 + 1;
-            let event = session.event(number)?;
+            let number = run.start() + row as u32 + 1;
+            let event = run.event(number)?;
             Some((
                 row,
                 number,
@@ -69,7 +69,7 @@ fn EventList() -> impl IntoView {
                 event.node,
                 event.kind,
                 event.msg_id,
-                session.narrate(number)?.text,
+                run.narrate(number)?.text,
             ))
         };
         rows.get().filter_map(key).collect::<Vec<_>>()
@@ -78,7 +78,7 @@ fn EventList() -> impl IntoView {
         <Show when=move || count.get() == 0>
             <p class="empty-state">{tr!("No events yet.")}</p>
         </Show>
-        <div class="events" node_ref=container on:scroll=on_scroll on:keydown=move |event| on_key_down(session, &event)>
+        <div class="events" node_ref=container on:scroll=on_scroll on:keydown=move |event| on_key_down(run, playback, &event)>
             <ol style:height=move || format!("{}px", count.get() as f64 * ROW_PX)>
                 <For
                     each=move || {
@@ -86,7 +86,7 @@ fn EventList() -> impl IntoView {
                         row_keys.get()
                     }
                     key=Clone::clone
-                    children=move |(row, number, ..)| view! { <EventRow session row number count/> }
+                    children=move |(row, number, ..)| view! { <EventRow row number count/> }
                 />
             </ol>
         </div>
@@ -94,27 +94,25 @@ fn EventList() -> impl IntoView {
 }
 
 #[component]
-fn EventRow(session: Session, row: usize, number: u32, count: Memo<usize>) -> impl IntoView {
-    let Narration { text, source, .. } = untrack(|| session.narrate(number)).unwrap_or_default();
-    let event = untrack(|| session.event(number));
+fn EventRow(row: usize, number: u32, count: Memo<usize>) -> impl IntoView {
+    let (run, playback, selection) = (use_run(), use_playback(), use_selection());
+    let Narration { text, source, .. } = untrack(|| run.narrate(number)).unwrap_or_default();
+    let event = untrack(|| run.event(number));
     let time = event.map(|event| format::timestamp(event.at)).unwrap_or_default();
     let intervention = event.is_some_and(|event| event.kind.is_intervention());
-    let is_current = Memo::new(move |_| session.cursor() == number);
-    let is_future = Memo::new(move |_| session.cursor() < number);
-    let is_highlighted = Memo::new(move |_| session.highlighted.get() == Some(Target::Event(number)));
+    let is_current = Memo::new(move |_| run.cursor() == number);
+    let is_future = Memo::new(move |_| run.cursor() < number);
+    let is_highlighted = Memo::new(move |_| selection.highlighted() == Some(Target::Event(number)));
     let output =
-        Memo::new(move |_| (!is_future.get()).then(|| untrack(|| logged_output(session, number))).flatten());
+        Memo::new(move |_| (!is_future.get()).then(|| untrack(|| logged_output(run, number))).flatten());
     // The tab stop is at the cursor, or on the first row at the start of the run.
-    let is_tab_stop = Memo::new(move |_| session.cursor().max(session.start() + 1) == number);
+    let is_tab_stop = Memo::new(move |_| run.cursor().max(run.start() + 1) == number);
     let evidence = use_evidence();
     let explain = move |_| {
-        select(session, number);
+        select(run, selection, number);
         request_animation_frame(|| _ = focus_on(".why-head"));
     };
-    let seek = move |_| {
-        session.pause();
-        session.seek(number);
-    };
+    let seek = move |_| playback.pause_at(number);
     view! {
         <li
             style:top=format!("{}px", row as f64 * ROW_PX)
@@ -133,10 +131,10 @@ fn EventRow(session: Session, row: usize, number: u32, count: Memo<usize>) -> im
                 aria-current=move || is_current.get().then_some("true")
                 title=text.clone()
                 on:click=seek
-                on:mouseenter=move |_| session.highlighted.set(Some(Target::Event(number)))
-                on:mouseleave=move |_| session.highlighted.set(None)
-                on:focus=move |_| session.highlighted.set(Some(Target::Event(number)))
-                on:blur=move |_| session.highlighted.set(None)
+                on:mouseenter=move |_| selection.highlight(Some(Target::Event(number)))
+                on:mouseleave=move |_| selection.highlight(None)
+                on:focus=move |_| selection.highlight(Some(Target::Event(number)))
+                on:blur=move |_| selection.highlight(None)
             >
                 <span class="event-meta" aria-hidden="true">
                     <span class="event-number">{number}</span>
@@ -160,8 +158,8 @@ fn EventRow(session: Session, row: usize, number: u32, count: Memo<usize>) -> im
 }
 
 /// Returns the lines that the handler of an event up to the cursor has logged, if any.
-fn logged_output(session: Session, event: u32) -> Option<String> {
-    let output = session.with_timeline(|timeline| {
+fn logged_output(run: CurrentRun, event: u32) -> Option<String> {
+    let output = run.with_timeline(|timeline| {
         let records = timeline.annotations().filter(|record| record.event == event);
         let lines = records.filter_map(|record| match &record.annotation {
             Annotation::Log(line) => Some(&**line),
@@ -173,18 +171,17 @@ fn logged_output(session: Session, event: u32) -> Option<String> {
 }
 
 /// Moves the cursor and the focus to the previous or next event on Up and Down.
-fn on_key_down(session: Session, event: &ev::KeyboardEvent) {
-    let cursor = untrack(|| session.cursor());
-    let (next, len) = (cursor + 1, untrack(|| session.len()));
+fn on_key_down(run: CurrentRun, playback: Playback, event: &ev::KeyboardEvent) {
+    let cursor = untrack(|| run.cursor());
+    let (next, len) = (cursor + 1, untrack(|| run.len()));
     let to = match event.key().as_str() {
         "ArrowDown" if next <= len => next,
-        "ArrowUp" if cursor > untrack(|| session.start()) + 1 => cursor - 1,
+        "ArrowUp" if cursor > untrack(|| run.start()) + 1 => cursor - 1,
         _ => return,
     };
     event.prevent_default();
     event.stop_propagation();
-    session.pause();
-    session.seek(to);
+    playback.pause_at(to);
     request_animation_frame(move || {
         focus_on(&format!("[data-row=\"{to}\"]"));
     });

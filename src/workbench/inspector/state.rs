@@ -4,7 +4,7 @@ use faultline_model::{NodeId, Time, format};
 use faultline_sim::{Narration, NodeView, OutlineRow, Row, Status, TextRun, rows};
 
 use super::next::Next;
-use crate::session::{Session, Target, use_session};
+use crate::session::{CurrentRun, Selection, Target, use_run, use_selection};
 use crate::ui::*;
 
 /// With more nodes than this, the node picker uses a drop-down instead of buttons.
@@ -13,23 +13,23 @@ const MAX_BUTTONS: usize = 9;
 /// The state panel.
 #[component]
 pub fn State() -> impl IntoView {
-    let session = use_session();
-    let displayed = Memo::new(move |_| displayed_node(session));
+    let (run, selection) = (use_run(), use_selection());
+    let displayed = Memo::new(move |_| displayed_node(run, selection));
     let toggled = RwSignal::new(Vec::<String>::new());
     view! {
-        {move || selected_message(session).or_else(|| session.narrate(session.cursor()).map(narration_card))}
-        <NodePicker session displayed/>
-        {move || displayed.get().map(|node| view! { <Table session node toggled/> })}
-        <Next session node=displayed/>
+        {move || selected_message().or_else(|| run.narrate(run.cursor()).map(narration_card))}
+        <NodePicker displayed/>
+        {move || displayed.get().map(|node| view! { <Table node toggled/> })}
+        <Next node=displayed/>
     }
 }
 
 /// Returns the selected node, falling back to the node of the most recent event and then the first node.
-fn displayed_node(session: Session) -> Option<NodeId> {
-    if let Some(Target::Node(node)) = session.selected.get() {
+fn displayed_node(run: CurrentRun, selection: Selection) -> Option<NodeId> {
+    if let Some(Target::Node(node)) = selection.selected() {
         return Some(node);
     }
-    let last = session.with_timeline(|timeline| {
+    let last = run.with_timeline(|timeline| {
         timeline
             .events()
             .until(timeline.cursor())
@@ -39,28 +39,29 @@ fn displayed_node(session: Session) -> Option<NodeId> {
             .find(|event| event.kind.is_at_node())
             .copied()
     });
-    last.flatten().map(|event| event.node).or_else(|| session.view().nodes.first().map(|node| node.node))
+    last.flatten().map(|event| event.node).or_else(|| run.view().nodes.first().map(|node| node.node))
 }
 
 /// Buttons or a drop-down for selecting a node.
 #[component]
-fn NodePicker(session: Session, displayed: Memo<Option<NodeId>>) -> impl IntoView {
+fn NodePicker(displayed: Memo<Option<NodeId>>) -> impl IntoView {
+    let (run, selection) = (use_run(), use_selection());
     let names = Memo::new(move |_| {
-        session.view().nodes.iter().map(|node| (node.node, session.name(&node.id))).collect::<Vec<_>>()
+        run.view().nodes.iter().map(|node| (node.node, run.name(&node.id))).collect::<Vec<_>>()
     });
     let toggle = move |node: NodeId| {
-        let was_selected = session.selected.get_untracked() == Some(Target::Node(node));
-        session.selected.set((!was_selected).then_some(Target::Node(node)));
+        let was_selected = untrack(|| selection.selected()) == Some(Target::Node(node));
+        selection.select((!was_selected).then_some(Target::Node(node)));
     };
     let button = move |(node, name): (NodeId, String)| {
         view! {
             <button
                 type="button"
                 class:shown=move || displayed.get() == Some(node)
-                aria-pressed=move || (session.selected.get() == Some(Target::Node(node))).to_string()
+                aria-pressed=move || (selection.selected() == Some(Target::Node(node))).to_string()
                 on:click=move |_| toggle(node)
-                on:mouseenter=move |_| session.highlighted.set(Some(Target::Node(node)))
-                on:mouseleave=move |_| session.highlighted.set(None)
+                on:mouseenter=move |_| selection.highlight(Some(Target::Node(node)))
+                on:mouseleave=move |_| selection.highlight(None)
             >
                 {name}
             </button>
@@ -83,7 +84,7 @@ fn NodePicker(session: Session, displayed: Memo<Option<NodeId>>) -> impl IntoVie
                         class="select"
                         aria-label=tr!("Node")
                         on:change=move |event| if let Ok(index) = event_target_value(&event).parse() {
-                            session.selected.set(Some(Target::Node(NodeId(index))));
+                            selection.select(Some(Target::Node(NodeId(index))));
                         }
                     >
                         {names.get().into_iter().map(option).collect_view()}
@@ -97,21 +98,21 @@ fn NodePicker(session: Session, displayed: Memo<Option<NodeId>>) -> impl IntoVie
 /// A table of the protocol's fields, followed by the node's environment.
 #[component]
 fn Table(
-    session: Session,
     node: NodeId,
     /// The paths of the groups that the user has opened or closed.
     toggled: RwSignal<Vec<String>>,
 ) -> impl IntoView {
+    let (run, selection) = (use_run(), use_selection());
     let table_rows = Memo::new(move |_| {
-        let mut rows = session.outline(node, &toggled.read());
-        if let Some(view) = session.node(node) {
-            rows.extend(environment_rows(&view, session.view().time));
+        let mut rows = run.outline(node, &toggled.read());
+        if let Some(view) = run.node(node) {
+            rows.extend(environment_rows(&view, run.view().time));
         }
         rows
     });
-    let pinned = move || matches!(session.selected.get(), Some(Target::Node(_)));
+    let pinned = move || matches!(selection.selected(), Some(Target::Node(_)));
     let heading = move || {
-        let view = session.node(node)?;
+        let view = run.node(node)?;
         let status = match view.status {
             Status::Up => None,
             Status::Busy => Some(tr!("busy")),
@@ -121,9 +122,9 @@ fn Table(
         };
         Some(view! {
             <h2 class="node-name">
-                {session.name(&view.id)}<span class="node-role">{translate(&view.role).to_owned()}</span>
+                {run.name(&view.id)}<span class="node-role">{translate(&view.role).to_owned()}</span>
                 {status.map(|status| view! { <span class="node-health">{status}</span> })}
-                <span class="node-note">{move || match (pinned(), session.cursor()) {
+                <span class="node-note">{move || match (pinned(), run.cursor()) {
                     (true, _) => tr!("selected"),
                     (false, 0) => "",
                     (false, _) => tr!("last active"),
@@ -228,12 +229,13 @@ pub fn narration_card(Narration { headline, reason, source, .. }: Narration) -> 
 }
 
 /// Renders the fields of the selected message, if it's still in flight.
-fn selected_message(session: Session) -> Option<View> {
-    let Some(Target::Msg(id)) = session.selected.get() else { return None };
-    let view = session.view();
+fn selected_message() -> Option<View> {
+    let (run, selection) = (use_run(), use_selection());
+    let Some(Target::Msg(id)) = selection.selected() else { return None };
+    let view = run.view();
     let message = view.in_flight.iter().find(|message| message.msg_id == id)?;
-    let payload = session.with_timeline(|timeline| timeline.world().payload(id))??;
-    let cast = session.names.read().rename(&session.cast());
+    let payload = run.with_timeline(|timeline| timeline.world().payload(id))??;
+    let cast = run.names().rename(&run.cast());
     let (from, to) = (cast.name(message.from.node), cast.name(message.to.node));
     let field = |row: Row| view! { <tr><th scope="row">{row.label}</th><td>{value(row.runs)}</td></tr> };
     let fields = rows(None, &payload, &cast).into_iter().map(field).collect_view();

@@ -6,7 +6,7 @@ use faultline_scene::Names;
 use faultline_sim::{CauseKind, Narration, TextRun, Timeline, cause_chain, effects, rows};
 
 use super::state::{narration_card, value};
-use crate::session::{Session, use_session};
+use crate::session::{use_playback, use_run, use_selection};
 use crate::ui::widgets::event_chain::{self, ChainItem};
 use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
@@ -36,14 +36,14 @@ struct EventDetails {
 /// The explanation of the event with the given number.
 #[component]
 pub fn Why(event: u32) -> impl IntoView {
-    let session = use_session();
-    let revision = Memo::new(move |_| session.events_revision());
+    let run = use_run();
+    let revision = Memo::new(move |_| run.events_revision());
     let details = Memo::new(move |_| {
         revision.get();
-        let names = session.names.read();
-        untrack(|| session.with_timeline(|timeline| explain(timeline, &names, event))).flatten()
+        let names = run.names();
+        untrack(|| run.with_timeline(|timeline| explain(timeline, &names, event))).flatten()
     });
-    move || details.get().map(|details| render(session, event, details))
+    move || details.get().map(|details| render(event, details))
 }
 
 fn explain(timeline: &Timeline, names: &Names, event: u32) -> Option<EventDetails> {
@@ -92,16 +92,14 @@ fn changes(timeline: &Timeline, names: &Names, event: u32, node: NodeId) -> Vec<
     changed.map(|row| Change { before: old_value(&row.label), label: row.label, after: row.runs }).collect()
 }
 
-fn render(session: Session, event: u32, details: EventDetails) -> View {
+fn render(event: u32, details: EventDetails) -> View {
+    let (playback, selection) = (use_playback(), use_selection());
     let EventDetails { time, narration, node, causes, changes, effects } = details;
     let show_list = move |_| {
-        session.selected.set(None);
+        selection.select(None);
         focus_on("#inspector-panel");
     };
-    let seek = move |_| {
-        session.pause();
-        session.seek(event);
-    };
+    let seek = move |_| playback.pause_at(event);
     view! {
         <div class="why-bar">
             <button type="button" class="chip" on:click=show_list>{Icon::Back.view()}{tr!("All events")}</button>
@@ -110,8 +108,8 @@ fn render(session: Session, event: u32, details: EventDetails) -> View {
         <h2 class="why-head" tabindex="-1">{tr!("Event {event}")}<span class="node-note">{time}</span></h2>
         {narration_card(narration)}
         {(!changes.is_empty()).then(|| changes_table(&node, changes))}
-        {event_chain::list(session, tr!("Causes"), "why-chain", causes, focus_next_cause)}
-        {event_chain::list(session, tr!("Effects"), "why-effects", effects, focus_next_cause)}
+        {event_chain::list(tr!("Causes"), "why-chain", causes, focus_next_cause)}
+        {event_chain::list(tr!("Effects"), "why-effects", effects, focus_next_cause)}
     }
 }
 

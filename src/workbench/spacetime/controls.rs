@@ -3,18 +3,18 @@
 use super::axis::Axis;
 use super::model::DiagramModel;
 use super::state::{DiagramState, RunKind};
-use crate::session::{Session, Target};
+use crate::session::{Target, use_selection};
 use crate::ui::widgets::hue_attr;
 use crate::ui::*;
 
 /// The diagram's toolbar.
 #[component]
 pub fn Controls(diagram: DiagramState) -> impl IntoView {
-    let DiagramState { session, model, viewport, highlight, .. } = diagram;
+    let DiagramState { model, viewport, highlight, .. } = diagram;
     let on_current_event = move |action: fn(DiagramState, u32)| {
         move || match untrack(|| diagram.current_event()) {
             Some(event) => action(diagram, event),
-            None => session.announce(tr!("No events yet.")),
+            None => announce(tr!("No events yet.")),
         }
     };
     let is_cone_shown = move |future: bool| {
@@ -28,7 +28,7 @@ pub fn Controls(diagram: DiagramState) -> impl IntoView {
         <div class="spacetime-bar">
             {move || match readout(diagram) {
                 Some(readout) => readout,
-                None => view! { <Legend session model/> },
+                None => view! { <Legend model/> },
             }}
             <div class="spacetime-tools">
                 {axis_menu(diagram)}
@@ -93,7 +93,7 @@ fn readout(diagram: DiagramState) -> Option<View> {
     if let Some(event) = diagram.hovered_event.get() {
         // The event's number means something else in another run.
         diagram.model.track();
-        let narration = untrack(|| diagram.session.narrate(event))?;
+        let narration = untrack(|| diagram.run.narrate(event))?;
         let vector = diagram.describe_vector(event);
         let source = (!narration.source.is_empty()).then(|| view! { <cite>{narration.source}</cite> });
         return Some(view! {
@@ -148,7 +148,8 @@ fn ToolButton(
 
 /// The color of each message kind. Hovering over a kind highlights its arrows.
 #[component]
-fn Legend(session: Session, model: Memo<DiagramModel>) -> impl IntoView {
+fn Legend(model: Memo<DiagramModel>) -> impl IntoView {
+    let selection = use_selection();
     let kinds = Memo::new(move |_| {
         model.with(|model| {
             let mut sent = vec![false; model.trace.kinds().len()];
@@ -162,8 +163,8 @@ fn Legend(session: Session, model: Memo<DiagramModel>) -> impl IntoView {
         let class = if style.reply { "head hollow" } else { "head" };
         view! {
             <li
-                on:mouseenter=move |_| session.highlighted.set(Some(Target::Kind(kind.to_owned())))
-                on:mouseleave=move |_| session.highlighted.set(None)
+                on:mouseenter=move |_| selection.highlight(Some(Target::Kind(kind.to_owned())))
+                on:mouseleave=move |_| selection.highlight(None)
             >
                 <svg class="spacetime-graphics" viewBox="0 0 22 10" aria-hidden="true" data-hue=hue_attr(style.hue)>
                     <path class="way" d="M1 5H14"/>

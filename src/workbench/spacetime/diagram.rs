@@ -23,7 +23,7 @@ use super::lanes::{HeaderState, LaneHeaders};
 use super::model::DiagramModel;
 use super::state::{DiagramState, RunKind};
 use super::svg::{AxisTicks, HiddenLabels, Lanes, Names, Strokes};
-use crate::session::Session;
+use crate::session::{CurrentRun, use_playback, use_run, use_selection};
 use crate::ui::widgets::hue_attr;
 use crate::ui::*;
 use crate::workbench::checks::{Highlights, use_evidence};
@@ -46,7 +46,8 @@ pub fn Diagram(
 
 #[component]
 fn Plot(diagram: DiagramState) -> impl IntoView {
-    let DiagramState { model, frame, gutter, viewport, plot, session, .. } = diagram;
+    let (playback, selection) = (use_playback(), use_selection());
+    let DiagramState { model, frame, gutter, viewport, plot, .. } = diagram;
     let drag = RwSignal::new(None::<Drag>);
     let height = Signal::derive(move || diagram.bottom() + BOTTOM_PX);
     let scroll_top = RwSignal::new(0.0);
@@ -54,16 +55,14 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
     let clip = Memo::new(move |_| {
         let top = (scroll_top.get() / CLIP_STEP_PX).floor() * CLIP_STEP_PX;
         let visible = (top - CLIP_STEP_PX, top + diagram.plot_height.get() + 2.0 * CLIP_STEP_PX);
-        if session.playing.get() && visible.1 - visible.0 < height.get() { visible } else { UNCLIPPED }
+        if playback.is_playing() && visible.1 - visible.0 < height.get() { visible } else { UNCLIPPED }
     });
-    let highlighted_lane = Memo::new(move |_| {
-        session.highlighted.with(|target| target.as_ref().and_then(chain::highlighted_lane))
-    });
+    let highlighted_lane =
+        Memo::new(move |_| selection.highlighted().as_ref().and_then(chain::highlighted_lane));
     if diagram.kind == RunKind::Recording {
         scroll_to_current_lane(diagram);
     }
     let headers = HeaderState {
-        session,
         names: diagram.names,
         layout: diagram.lanes,
         user_layout: diagram.user_layout,
@@ -125,7 +124,7 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
 fn scroll_to_current_lane(diagram: DiagramState) {
     effect(move |_| {
         let (plot, height) = (diagram.plot.get()?, diagram.plot_height.get());
-        let (cursor, frame) = (diagram.session.cursor(), diagram.frame.get_untracked());
+        let (cursor, frame) = (diagram.run.cursor(), diagram.frame.get_untracked());
         let position = |model: &DiagramModel| Some(frame.position(&model.trace, model.trace.dot(cursor)?));
         let (_, y) = diagram.model.with_untracked(position)?;
         let top = f64::from(plot.scroll_top());
@@ -175,7 +174,8 @@ fn hidden_labels(diagram: DiagramState) -> Memo<HiddenLabels> {
 /// move it without repainting.
 #[component]
 fn ScrollingLayers(diagram: DiagramState, height: Signal<f64>, clip: Memo<(f64, f64)>) -> impl IntoView {
-    let DiagramState { session, model, frame, window, focused_event, .. } = diagram;
+    let (run, selection) = (use_run(), use_selection());
+    let DiagramState { model, frame, window, focused_event, .. } = diagram;
     let bands = Memo::new(move |_| model.with(|model| areas(&model.trace, &frame.get(), window.get())));
     let drawing = Memo::new(move |_| {
         let frame = frame.get().clipped(clip.get());
@@ -183,7 +183,7 @@ fn ScrollingLayers(diagram: DiagramState, height: Signal<f64>, clip: Memo<(f64, 
     });
     let canvas_height = Signal::derive(move || height.get().min(clip.get().1));
     let stop = Memo::new(move |_| {
-        let event = focused_event.get().unwrap_or_else(|| session.cursor());
+        let event = focused_event.get().unwrap_or_else(|| run.cursor());
         model.with(|model| model.trace.nearest_event(event))
     });
     let events = button_events(diagram, stop);
@@ -193,7 +193,7 @@ fn ScrollingLayers(diagram: DiagramState, height: Signal<f64>, clip: Memo<(f64, 
         (to.since(from).0 as f64 / frame.with(|frame| frame.us_per_px)).min(MAX_WIDTH_PX)
     });
     let highlight_path = Memo::new(move |_| {
-        let target = session.highlighted.get();
+        let target = selection.highlighted();
         let arrows = |model: &DiagramModel| {
             target
                 .map(|target| chain::highlighted_arrows(&model.trace, &target, window.get()))
@@ -234,21 +234,21 @@ fn ScrollingLayers(diagram: DiagramState, height: Signal<f64>, clip: Memo<(f64, 
             <path class="violation-path" d=move || violation.with(|paths| paths.0.clone())/>
             <path class="violation-marker" d=move || violation.with(|paths| paths.1.clone())/>
             <Notes diagram/>
-            <EventButtons session model frame events stop/>
+            <EventButtons model frame events stop/>
         </svg>
     }
 }
 
 /// Returns the events that get a focusable button.
 fn button_events(diagram: DiagramState, tab_stop: Memo<u32>) -> Memo<Vec<u32>> {
-    let DiagramState { session, model, frame, .. } = diagram;
+    let DiagramState { model, frame, .. } = diagram;
     Memo::new(move |previous: Option<&Vec<u32>>| {
         // Dense playback is too fast to navigate, so keep the existing buttons.
         let is_dense = || model.with(|model| exceeds_button_limit(&model.trace, diagram.visible()));
-        if let (Some(events), true) = (previous, session.playing.get() && is_dense()) {
+        if let (Some(events), true) = (previous, diagram.playback.is_playing() && is_dense()) {
             return events.clone();
         }
-        let last_revealed = if session.is_simplified() { session.cursor() } else { u32::MAX };
+        let last_revealed = if diagram.mode.shows_details() { u32::MAX } else { diagram.run.cursor() };
         let mut events = frame.with(|frame| {
             model.with(|model| focusable_events(&model.trace, frame, diagram.visible(), tab_stop.get()))
         });
@@ -314,7 +314,7 @@ fn Notes(diagram: DiagramState) -> impl IntoView {
             return vec![];
         }
         let (frame, window, highlights) = (frame.get(), diagram.visible(), evidence.highlights());
-        let label = |event| untrack(|| diagram.session.narrate(event)).unwrap_or_default().headline;
+        let label = |event| untrack(|| diagram.run.narrate(event)).unwrap_or_default().headline;
         model.with(|model| {
             let mut notes = message_notes(&model.trace, &frame, window, &highlights.events, &label);
             notes.extend(gap_notes(&model.trace, &frame, window, &label));
@@ -334,13 +334,14 @@ fn Notes(diagram: DiagramState) -> impl IntoView {
 /// Partial arrows for messages whose outcome isn't recorded yet.
 #[component]
 fn InFlight(diagram: DiagramState) -> impl IntoView {
-    let DiagramState { session, model, frame, .. } = diagram;
+    let (run, playback) = (use_run(), use_playback());
+    let DiagramState { model, frame, .. } = diagram;
     let arrow_paths = Memo::new(move |_| {
-        let (view, frame) = (session.view(), frame.get());
+        let (view, frame) = (run.view(), frame.get());
         // Thousands of arrows blur together during playback, so draw only a sample.
         // `| 1` keeps the stride nonzero.
         let stride =
-            if session.playing.get() { (view.in_flight.len() / MAX_IN_FLIGHT_DRAWN) as u32 | 1 } else { 1 };
+            if playback.is_playing() { (view.in_flight.len() / MAX_IN_FLIGHT_DRAWN) as u32 | 1 } else { 1 };
         let pending_paths = |model: &DiagramModel| {
             let real_time = model.axis() == Axis::Time;
             let next_step = Time(model.trace.end().0 + STEP_US);
@@ -355,7 +356,7 @@ fn InFlight(diagram: DiagramState) -> impl IntoView {
                 let (sent, due) = if real_time {
                     (message.sent_at, message.due)
                 } else {
-                    (logical_send_position(session, model, message), next_step)
+                    (logical_send_position(run, model, message), next_step)
                 };
                 let end = (frame.x(due), from_y + (to_y - from_y) * fraction);
                 (hue_attr(message.hue), (frame.x(sent), from_y), end)
@@ -380,8 +381,8 @@ fn InFlight(diagram: DiagramState) -> impl IntoView {
 }
 
 /// Returns the logical position of the sender's last event at the time `message` was sent.
-fn logical_send_position(session: Session, model: &DiagramModel, message: &InFlightMessage) -> Time {
-    let sender = session.with_timeline(|timeline| {
+fn logical_send_position(run: CurrentRun, model: &DiagramModel, message: &InFlightMessage) -> Time {
+    let sender = run.with_timeline(|timeline| {
         let events = timeline.events();
         let earlier = events.until(events.position_at(message.sent_at)).numbered().rev();
         let mut simultaneous = earlier.take_while(|(_, event)| event.at == message.sent_at);

@@ -7,7 +7,7 @@ use super::geometry::Frame;
 use super::lanes::LaneLayout;
 use super::model::DiagramModel;
 use super::trace::{Dot, Mark, Trace};
-use crate::session::Session;
+use crate::session::use_run;
 use crate::ui::widgets::preserve_focus;
 use crate::ui::*;
 use crate::workbench::checks::use_evidence;
@@ -104,7 +104,6 @@ pub fn target_event_number(event: &web_sys::Event) -> Option<u32> {
 /// The event buttons, which scroll with the diagram.
 #[component]
 pub fn EventButtons(
-    session: Session,
     model: Memo<DiagramModel>,
     frame: Memo<Frame>,
     #[prop(into)] events: Signal<Vec<u32>>,
@@ -112,9 +111,9 @@ pub fn EventButtons(
     #[prop(into)]
     stop: Signal<u32>,
 ) -> impl IntoView {
-    let evidence = use_evidence();
+    let (run, evidence) = (use_run(), use_evidence());
     // An event is narrated with the names at the cursor, which lack the nodes that join later.
-    let node_count = Memo::new(move |_| session.view().nodes.len());
+    let node_count = Memo::new(move |_| run.view().nodes.len());
     let button = move |event: u32| {
         let transform = move || {
             let frame = frame.get();
@@ -126,10 +125,10 @@ pub fn EventButtons(
         };
         let name = Memo::new(move |_| {
             node_count.get();
-            session.names.track();
-            untrack(|| session.narrate(event)).map(|narration| narration.text).unwrap_or_default()
+            run.names();
+            untrack(|| run.narrate(event)).map(|narration| narration.text).unwrap_or_default()
         });
-        let current = Memo::new(move |_| session.cursor() == event);
+        let current = Memo::new(move |_| run.cursor() == event);
         let label = move || match evidence.has_event(event) {
             true => tr!("{description}, in a violation", description = name.get()),
             false => name.get(),

@@ -10,12 +10,12 @@ impl DiagramState {
     /// Returns the event that the causality tools act on: the focused event, the selected event or the
     /// event at the cursor, in that order of preference.
     pub fn current_event(self) -> Option<u32> {
-        let selected = match self.session.selected.get() {
+        let selected = match self.selection.selected() {
             Some(Target::Event(event)) => Some(event),
             _ => None,
         };
-        let cursor = Some(self.session.cursor()).filter(|&cursor| cursor != 0);
-        self.focused_event.get().or(selected).or(cursor).filter(|&event| event <= self.session.len())
+        let cursor = Some(self.run.cursor()).filter(|&cursor| cursor != 0);
+        self.focused_event.get().or(selected).or(cursor).filter(|&event| event <= self.run.len())
     }
 
     /// Toggles the highlight on the causal past or future of `event` and announces the result.
@@ -29,19 +29,18 @@ impl DiagramState {
         let from = untrack(|| self.current_event()).filter(|_| !self.picking_path.get_untracked());
         self.picking_path.set(from.is_some());
         if let Some(from) = from {
-            self.session.selected.set(Some(Target::Event(from)));
-            self.session.announce(tr!("Select the event to find a path to from event {from}."));
+            self.selection.select(Some(Target::Event(from)));
+            announce(tr!("Select the event to find a path to from event {from}."));
         }
     }
 
     /// Highlights a causal path between the selected event and `to`, whichever happened first.
     pub fn find_path(self, to: u32) {
         self.picking_path.set(false);
-        let from = match self.session.selected.get_untracked() {
+        let from = match untrack(|| self.selection.selected()) {
             Some(Target::Event(event)) if event != to => event,
             _ => {
-                self.session
-                    .announce(tr!("Select the first event with Enter, then move to the second and press T."));
+                announce(tr!("Select the first event with Enter, then move to the second and press T."));
                 return;
             }
         };
@@ -57,7 +56,7 @@ impl DiagramState {
 
     fn announce_highlight(self) {
         if let Some(sentence) = untrack(|| self.describe_highlight()) {
-            self.session.announce(sentence);
+            announce(sentence);
         }
     }
 
@@ -74,7 +73,7 @@ impl DiagramState {
             }
             let ends = path_endpoints(highlight);
             let path = causality.path(ends.0, ends.1);
-            self.session.with_timeline(|it| describe_path(it.events(), &model.names, ends, path.as_deref()))
+            self.run.with_timeline(|it| describe_path(it.events(), &model.names, ends, path.as_deref()))
         })
     }
 
@@ -82,7 +81,7 @@ impl DiagramState {
     pub fn toggle_vectors(self, event: u32) {
         self.show_vectors.update(|visible| *visible = !*visible);
         if let Some(sentence) = untrack(|| self.describe_vector(event)) {
-            self.session.announce(sentence);
+            announce(sentence);
         }
     }
 

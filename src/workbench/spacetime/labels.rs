@@ -89,7 +89,7 @@ pub fn epoch_notes(diagram: DiagramState) -> Vec<Note> {
         let mut layout = LabelLayout::default();
         let mut notes = vec![];
         // In a lesson, don't reveal events after the cursor.
-        let last_revealed = if diagram.session.is_simplified() { diagram.session.cursor() } else { u32::MAX };
+        let last_revealed = if diagram.mode.shows_details() { u32::MAX } else { diagram.run.cursor() };
         for (event, epoch) in model.epoch_changes.iter().take_while(|(event, _)| *event <= last_revealed) {
             let is_visible = |dot: &&Dot| (from..=to).contains(&dot.at) && !frame.is_folded(dot.node);
             let Some(dot) = model.trace.dot(*event).filter(is_visible) else { continue };

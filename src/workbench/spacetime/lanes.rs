@@ -4,7 +4,7 @@ use faultline_model::NodeId;
 use leptos::ev;
 
 use super::geometry::{BOTTOM_PX, MAX_GAP_PX, MIN_GAP_PX, TOP_PX};
-use crate::session::{Session, Target};
+use crate::session::{Target, use_selection};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
 
@@ -114,8 +114,6 @@ impl LaneLayout {
 /// The diagram state that the lane headers use.
 #[derive(Clone, Copy)]
 pub struct HeaderState {
-    /// The session, for highlighting and announcements.
-    pub session: Session,
     /// The node names.
     pub names: Memo<Vec<String>>,
     /// The layout in effect.
@@ -149,11 +147,7 @@ impl HeaderState {
         let mut folded = false;
         self.update_layout(|layout| folded = layout.toggle_fold(node));
         let lane = self.name(node);
-        self.session.announce(if folded {
-            tr!("Lane {lane} collapsed.")
-        } else {
-            tr!("Lane {lane} expanded.")
-        });
+        announce(if folded { tr!("Lane {lane} collapsed.") } else { tr!("Lane {lane} expanded.") });
     }
 
     fn move_by(self, node: NodeId, offset: isize) {
@@ -161,7 +155,7 @@ impl HeaderState {
         self.update_layout(|layout| layout.move_to(node, row.saturating_add_signed(offset)));
         let (position, count) =
             self.layout.with_untracked(|layout| (layout.row(node) + 1, layout.order().len()));
-        self.session.announce(tr!("Lane {lane}: {position} of {count}.", lane = self.name(node)));
+        announce(tr!("Lane {lane}: {position} of {count}.", lane = self.name(node)));
         self.focus(node);
     }
 
@@ -222,7 +216,8 @@ impl HeaderState {
 #[component]
 pub fn LaneHeaders(headers: HeaderState) -> impl IntoView {
     let drag = RwSignal::new(None::<HeaderDrag>);
-    let HeaderState { session, layout, ys, .. } = headers;
+    let selection = use_selection();
+    let HeaderState { layout, ys, .. } = headers;
     let header = move |node: NodeId| {
         let folded = Memo::new(move |_| layout.with(|layout| layout.is_folded(node)));
         let is_first = Memo::new(move |_| layout.with(|layout| layout.row(node) == 0));
@@ -262,8 +257,8 @@ pub fn LaneHeaders(headers: HeaderState) -> impl IntoView {
                     }
                 }
                 on:keydown=move |event| headers.on_key_down(node, &event)
-                on:mouseenter=move |_| session.highlighted.set(Some(Target::Node(node)))
-                on:mouseleave=move |_| session.highlighted.set(None)
+                on:mouseenter=move |_| selection.highlight(Some(Target::Node(node)))
+                on:mouseleave=move |_| selection.highlight(None)
             ></button>
         }
     };

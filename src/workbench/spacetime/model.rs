@@ -9,7 +9,7 @@ use super::clocks::Clocks;
 use super::drawing::ArrowStyle;
 use super::palette::Palette;
 use super::trace::Trace;
-use crate::session::Session;
+use crate::session::use_run;
 use crate::ui::*;
 
 /// The number of events at the start of a run that are checked for epoch changes.
@@ -55,20 +55,21 @@ pub struct DiagramModel {
 
 impl DiagramModel {
     /// Returns a real-time model that tracks the session's current branch.
-    pub fn for_session(session: Session) -> Memo<DiagramModel> {
-        DiagramModel::with_options(session, Signal::stored(ModelOptions::default()))
+    pub fn for_current_run() -> Memo<DiagramModel> {
+        DiagramModel::with_options(Signal::stored(ModelOptions::default()))
     }
 
-    /// Like [`DiagramModel::for_session`], but with custom options.
-    pub fn with_options(session: Session, options: Signal<ModelOptions>) -> Memo<DiagramModel> {
-        let revision = Memo::new(move |_| session.events_revision());
+    /// Like [`DiagramModel::for_current_run`], but with custom options.
+    pub fn with_options(options: Signal<ModelOptions>) -> Memo<DiagramModel> {
+        let run = use_run();
+        let revision = Memo::new(move |_| run.events_revision());
         Memo::new_owning(move |old: Option<DiagramModel>| {
             // Memos are lazy, so this one must be read, not just tracked, to report changes.
             revision.get();
             let mut old = old.unwrap_or_default().reconfigure(options.get());
-            old.stage_names = session.names.get();
+            old.stage_names = Names::clone(&run.names());
             let version = old.version;
-            let new = untrack(|| session.with_timeline(|timeline| old.sync(timeline))).unwrap_or_default();
+            let new = untrack(|| run.with_timeline(|timeline| old.sync(timeline))).unwrap_or_default();
             let changed = new.version != version;
             (new, changed)
         })

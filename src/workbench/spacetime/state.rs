@@ -14,7 +14,9 @@ use super::hit_test::event_at;
 use super::lanes::LaneLayout;
 use super::model::{DiagramModel, ModelOptions};
 use super::viewport::Viewport;
-use crate::session::{Session, Target, use_session};
+use crate::session::{
+    CurrentRun, Playback, Selection, Target, ViewMode, use_playback, use_run, use_selection, use_view_mode,
+};
 use crate::ui::*;
 
 /// Extra width rendered on both sides of the window, for symbols that straddle its edges.
@@ -35,8 +37,10 @@ pub enum RunKind {
 /// The signals shared by the diagram's components.
 #[derive(Clone, Copy)]
 pub struct DiagramState {
-    /// The session being displayed.
-    pub session: Session,
+    pub run: CurrentRun,
+    pub playback: Playback,
+    pub selection: Selection,
+    pub mode: ViewMode,
     /// The selected horizontal axis.
     pub axis: RwSignal<Axis>,
     pub kind: RunKind,
@@ -83,28 +87,28 @@ pub struct DiagramState {
 impl DiagramState {
     /// Creates the state for the session in the current context.
     pub fn new(kind: RunKind) -> DiagramState {
-        let session = use_session();
+        let (run, playback, mode) = (use_run(), use_playback(), use_view_mode());
         // In lessons, the order of events matters more than their timing.
         let axis = match kind {
             RunKind::Log => Axis::Logical,
-            RunKind::Simulation if !untrack(|| session.is_simplified()) => Axis::Time,
+            RunKind::Simulation if untrack(|| mode.shows_details()) => Axis::Time,
             RunKind::Simulation | RunKind::Recording => Axis::EventNumber,
         };
         let (axis, highlight) = (RwSignal::new(axis), RwSignal::new(CausalHighlight::default()));
-        sync_cones_with_selection(session, highlight);
+        sync_cones_with_selection(highlight);
         let show_vectors = RwSignal::new(false);
         let options = Memo::new(move |_| {
             let causality = show_vectors.get() || highlight.with(|highlight| highlight.is_active());
             ModelOptions { axis: axis.get(), causality }
         });
-        let model = DiagramModel::with_options(session, options.into());
+        let model = DiagramModel::with_options(options.into());
         let plot = NodeRef::<Div>::new();
         let ElementSize { width, height } = use_element_size(plot);
         let names = Memo::new(move |_| model.with(|model| model.names.clone()));
         let gutter = Memo::new(move |_| names.with(|names| gutter_width(names)));
         let lanes_width = Signal::derive(move || (width.get() - gutter.get()).max(0.0));
-        let now = Signal::derive(move || current_position(session, model));
-        let viewport = Viewport::new(session, model, lanes_width, now, kind != RunKind::Simulation);
+        let now = Signal::derive(move || current_position(run, playback, model));
+        let viewport = Viewport::new(model, lanes_width, now, kind != RunKind::Simulation);
         let left = Memo::new(move |_| viewport.left());
         // Render 1.5 times the visible width and advance in half-width steps. In between, following
         // the cursor only translates the layer.
@@ -126,7 +130,10 @@ impl DiagramState {
             (RwSignal::new(None), RwSignal::new(None), RwSignal::new(None));
         let picking_path = RwSignal::new(false);
         DiagramState {
-            session,
+            run,
+            playback,
+            selection: use_selection(),
+            mode,
             axis,
             kind,
             model,
@@ -209,9 +216,9 @@ impl DiagramState {
         }
         self.hovered_event.set(event);
         let msg = event.and_then(|event| self.model.with_untracked(|model| message_of(model, event)));
-        let view = untrack(|| self.session.view());
+        let view = untrack(|| self.run.view());
         let in_flight = msg.filter(|msg| view.in_flight.iter().any(|message| message.msg_id == *msg));
-        self.session.highlighted.set(match in_flight {
+        self.selection.highlight(match in_flight {
             Some(msg) => Some(Target::Msg(msg)),
             None => event.map(Target::Event),
         });
@@ -219,10 +226,9 @@ impl DiagramState {
 
     /// Selects `event` and seeks to it without scrolling the diagram.
     pub fn go_to(self, event: u32) {
-        self.session.selected.set(Some(Target::Event(event)));
+        self.selection.select(Some(Target::Event(event)));
         self.viewport.pin(event);
-        self.session.pause();
-        self.session.seek(event);
+        self.playback.pause_at(event);
     }
 
     /// Returns the x coordinate of `event`, relative to the left end of the lanes.
@@ -248,10 +254,12 @@ impl DiagramState {
 }
 
 /// Returns the current axis position, which is continuous in real time and discrete on a logical axis.
-fn current_position(session: Session, model: Memo<DiagramModel>) -> f64 {
+fn current_position(run: CurrentRun, playback: Playback, model: Memo<DiagramModel>) -> f64 {
     model.with(|model| match model.axis() {
-        Axis::Time => session.throttled_time(),
-        _ => model.trace.dot(session.cursor()).map_or(model.trace.start_time(), |dot| dot.at).0 as f64,
+        // Under heavy traffic, the cursor moves only when the rest of the diagram does.
+        Axis::Time if run.snapshot().is_heavy() && playback.is_playing() => run.view().time.0 as f64,
+        Axis::Time => playback.time_us(),
+        _ => model.trace.dot(run.cursor()).map_or(model.trace.start_time(), |dot| dot.at).0 as f64,
     })
 }
 
@@ -269,10 +277,11 @@ pub fn gutter_width(names: &[String]) -> f64 {
 }
 
 /// Moves the highlighted cones to the selected event whenever the selection changes.
-fn sync_cones_with_selection(session: Session, highlight: RwSignal<CausalHighlight>) {
+fn sync_cones_with_selection(highlight: RwSignal<CausalHighlight>) {
+    let selection = use_selection();
     effect(move |_| {
         let current = highlight.get_untracked();
-        if let Some(Target::Event(event)) = session.selected.get()
+        if let Some(Target::Event(event)) = selection.selected()
             && (current.past || current.future)
             && current.path_end == 0
             && current.event != event

@@ -5,7 +5,7 @@ use faultline_model::Time;
 use super::axis::STEP_US;
 use super::geometry::default_scale;
 use super::model::DiagramModel;
-use crate::session::Session;
+use crate::session::{CurrentRun, use_run, use_view_mode};
 use crate::ui::*;
 
 /// The cursor's position while the view follows it, as a fraction of the width.
@@ -30,7 +30,7 @@ struct PanPosition {
 /// The visible part of the diagram.
 #[derive(Clone, Copy)]
 pub struct Viewport {
-    session: Session,
+    run: CurrentRun,
     model: Memo<DiagramModel>,
     /// The width of the lanes, in pixels.
     width: Signal<f64>,
@@ -44,12 +44,12 @@ pub struct Viewport {
 impl Viewport {
     /// Creates a viewport that follows the cursor at the default scale.
     pub fn new(
-        session: Session,
         model: Memo<DiagramModel>,
         width: Signal<f64>,
         now: Signal<f64>,
         is_imported: bool,
     ) -> Viewport {
+        let (run, mode) = (use_run(), use_view_mode());
         let zoom = RwSignal::new(None);
         let auto_scale = Memo::new(move |_| {
             let (axis, latency) = model.with(|model| (model.axis(), model.trace.initial_latency()));
@@ -57,12 +57,12 @@ impl Viewport {
                 // Lessons and imported logs are short, so stretch them to fill the width.
                 let events = f64::from(model.with(|model| model.trace.len())) + 4.0;
                 let spacing = (width.get() / events).clamp(STEP_US as f64 / scale, MAX_EVENT_SPACING_PX);
-                return if is_imported || session.is_simplified() { STEP_US as f64 / spacing } else { scale };
+                return if is_imported || !mode.shows_details() { STEP_US as f64 / spacing } else { scale };
             }
-            default_scale(latency.or_else(|| expected_latency(session)), width.get())
+            default_scale(latency.or_else(|| expected_latency(run)), width.get())
         });
         let scale = Memo::new(move |_| zoom.get().unwrap_or_else(|| auto_scale.get()));
-        Viewport { session, model, width, now, zoom, pan: RwSignal::new(None), scale }
+        Viewport { run, model, width, now, zoom, pan: RwSignal::new(None), scale }
     }
 
     /// Returns the scale, in microseconds per pixel.
@@ -93,7 +93,7 @@ impl Viewport {
     fn active_pan(self, now: f64) -> Option<PanPosition> {
         let pan = self.pan.get()?;
         let inside = (pan.left..=pan.left + self.span()).contains(&now);
-        (inside || self.session.cursor() == pan.cursor).then_some(pan)
+        (inside || self.run.cursor() == pan.cursor).then_some(pan)
     }
 
     fn span(self) -> f64 {
@@ -133,7 +133,7 @@ impl Viewport {
     pub fn pan_to(self, left: f64) {
         let min = untrack(|| self.start() - PAD_PX * self.scale());
         let max = untrack(|| self.end()).max(min);
-        let cursor = untrack(|| self.session.cursor());
+        let cursor = untrack(|| self.run.cursor());
         self.pan.set(Some(PanPosition { left: left.clamp(min, max), cursor }));
     }
 
@@ -186,8 +186,8 @@ impl Viewport {
 }
 
 /// Estimates the latency from the in-flight messages, in microseconds, for use before any have arrived.
-fn expected_latency(session: Session) -> Option<f64> {
-    let view = session.view();
+fn expected_latency(run: CurrentRun) -> Option<f64> {
+    let view = run.view();
     let sum: u64 = view.in_flight.iter().map(|message| message.due.since(message.sent_at).0).sum();
     (!view.in_flight.is_empty()).then(|| sum as f64 / view.in_flight.len() as f64)
 }

@@ -3,9 +3,10 @@
 use faultline_sim::BranchView;
 use leptos::ev;
 
-use crate::session::{LowerTab, Session, use_session};
+use crate::session::{use_editor, use_run, use_selection};
 use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
+use crate::workbench::{LowerTab, use_panes};
 
 /// Returns the branch that branch `index` diverged from.
 ///
@@ -46,31 +47,32 @@ fn lineage(branches: &[BranchView]) -> Vec<usize> {
 /// The branch list, tree and tools. Visually hidden while the run has only one branch.
 #[component]
 pub fn BranchTree() -> impl IntoView {
-    let session = use_session();
+    let (run, panes) = (use_run(), use_panes());
     let branches = Memo::new(move |_| {
-        session.events_revision();
-        untrack(|| session.branches())
+        run.events_revision();
+        untrack(|| run.branches())
     });
     let has_forks = Memo::new(move |_| branches.with(|branches| branches.len() > 1));
     let renaming = RwSignal::new(false);
     view! {
-        <div class="branches" class:sr=move || !has_forks.get() class:folded=move || session.branches_collapsed.get()>
+        <div class="branches" class:sr=move || !has_forks.get() class:folded=move || panes.branches_collapsed.get()>
             <ul role="list" aria-label=tr!("Branches")>
                 <For
                     each=move || branches.get()
                     key=|branch| (branch.index, branch.current, branch.length, branch.label.clone())
-                    children=move |branch| row(session, branches, branch)
+                    children=move |branch| row(branches, branch)
                 />
             </ul>
-            {move || has_forks.get().then(|| drawing(session, branches))}
-            {move || has_forks.get().then(|| tools(session, branches, renaming))}
+            {move || has_forks.get().then(|| drawing(branches))}
+            {move || has_forks.get().then(|| tools(branches, renaming))}
         </div>
     }
 }
 
-fn row(session: Session, branches: Memo<Vec<BranchView>>, branch: BranchView) -> View {
+fn row(branches: Memo<Vec<BranchView>>, branch: BranchView) -> View {
+    let (run, editor) = (use_run(), use_editor());
     let BranchView { index, current, length, label, named, .. } = branch;
-    let label = if named { label } else { session.names.read().in_text(&label) };
+    let label = if named { label } else { run.names().in_text(&label) };
     let count = branches.with_untracked(Vec::len);
     view! {
         <li>
@@ -79,7 +81,7 @@ fn row(session: Session, branches: Memo<Vec<BranchView>>, branch: BranchView) ->
                 aria-current=current.then_some("true")
                 title=label.clone()
                 tabindex={if count > 1 { "0" } else { "-1" }}
-                on:click=move |_| session.switch(index)
+                on:click=move |_| editor.switch(index)
             >
                 <span class="sr">{tr!("Branch")}" "</span>
                 <b>{index + 1}</b>
@@ -91,7 +93,8 @@ fn row(session: Session, branches: Memo<Vec<BranchView>>, branch: BranchView) ->
 }
 
 /// Draws the tree and the cursor position.
-fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> View {
+fn drawing(branches: Memo<Vec<BranchView>>) -> View {
+    let run = use_run();
     let lines = move || {
         branches.with(|branches| {
             let lineage = lineage(branches);
@@ -104,7 +107,7 @@ fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> View {
             others.chain(lineage.iter().copied()).map(line).collect_view()
         })
     };
-    let cursor = move || branches.with(|branches| x_at(branches, session.cursor()));
+    let cursor = move || branches.with(|branches| x_at(branches, run.cursor()));
     let rows = move || branches.with(Vec::len);
     view! {
         <svg
@@ -121,11 +124,12 @@ fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> View {
 }
 
 /// Renders the Rename and Compare buttons, or the name field while renaming.
-fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
+fn tools(branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
+    let (editor, selection, panes) = (use_editor(), use_selection(), use_panes());
     let current = move || branches.with(|branches| branches.iter().find(|branch| branch.current).cloned());
     let compare = move |_| {
-        session.compared.set(None);
-        session.lower_tab.set(LowerTab::Compare);
+        selection.compare(None);
+        panes.lower_tab.set(LowerTab::Compare);
         request_animation_frame(|| {
             // The Compare tab's button.
             focus_on("#lower-3");
@@ -141,7 +145,7 @@ fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<b
         };
         let on_key_down = move |event: ev::KeyboardEvent| match event.key().as_str() {
             "Enter" => {
-                session.rename(index, &event_target_value(&event));
+                editor.rename(index, &event_target_value(&event));
                 close();
             }
             "Escape" => close(),
