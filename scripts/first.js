@@ -1,5 +1,5 @@
 // Runs before the first paint. Shows the prerendered page (`#first`) while the WebAssembly module downloads,
-// and records clicks on it as CSS selectors for src/platform/prerender.rs to replay.
+// and records clicks on it as CSS selectors for src/ui/prerender.rs to replay.
 {
   const root = document.documentElement;
   const readStorage = (key) => {

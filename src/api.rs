@@ -139,9 +139,9 @@ fn fetch_and_install(height: Option<Signal<f64>>) {
     });
     let owner = Owner::current().unwrap_or_default();
     leptos::task::spawn_local(async move {
-        crate::platform::prerender::wait_for_first_run().await;
+        prerender::wait_for_first_run().await;
         // Scripts expect the page to be fully loaded once the API exists.
-        crate::platform::prerender::fetch_extras().await;
+        prerender::fetch_extras().await;
         let take_backlog = move || backlog.try_update_value(Option::take).flatten().unwrap_or_default();
         owner.with(|| when_fetched(installer, move |install| install(page, take_backlog())));
     });

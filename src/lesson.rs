@@ -2,6 +2,9 @@
 //!
 //! The lesson's logic is in [`faultline_player::player`], and the run is in the session. This module connects
 //! the two and renders the text.
+//!
+//! The logic has no timers or I/O. [`LessonPlayer`] feeds it the learner's actions, elapsed screen time and the run's
+//! events, and carries out the commands that it returns. Puzzles, incidents and sandboxes are lessons too.
 
 mod adviser;
 mod assigned;
@@ -46,9 +49,9 @@ use serde::de::DeserializeOwned;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
+use crate::platform::language;
 use crate::platform::location::collection;
 use crate::platform::progress::ProgressStore;
-use crate::platform::{language, prerender};
 use crate::session::{StepDirection, use_startup, use_view_mode};
 use crate::shell::keys;
 use crate::ui::widgets::{LazyPane, lazy, lazy_from};

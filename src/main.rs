@@ -1,7 +1,8 @@
 //! The web app's entry point, which replaces the static HTML with the page that the URL selects.
 //!
-//! The app renders views from `faultline_sim` and forwards user input to it. It must never depend on a
-//! specific protocol, and only [`session`] may modify a world.
+//! The app renders views from `faultline_sim` and forwards user input to it. It must never depend on a specific
+//! protocol. Each module uses only those after it in this list, and `cargo xtask tidy` rejects cycles: [`pages`],
+//! [`api`], [`lesson`], [`shell`], [`workbench`], [`stage`], [`platform`], [`session`], [`ui`].
 
 mod api;
 mod lesson;
@@ -14,7 +15,7 @@ mod ui;
 mod workbench;
 
 use crate::platform::page_url::PageUrl;
-use crate::platform::{language, prerender, visit, worker};
+use crate::platform::{language, visit, worker};
 use crate::ui::*;
 
 /// Smaller and faster than the default allocator.

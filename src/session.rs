@@ -50,7 +50,7 @@ use self::publisher::Publisher;
 pub use self::publisher::{Snapshot, ThrottledPane};
 pub use self::restrictions::{Feature, Restrictions, use_restrictions};
 pub use self::run::{CurrentRun, use_run};
-pub use self::selection::{Selection, Target, use_selection};
+pub use self::selection::{Highlights, Selection, Target, use_selection};
 pub use self::stage_effects::{Remark, StageEffects, use_stage_effects};
 pub use self::stage_setup::{StageConfig, StageSetup, use_stage_setup};
 pub use self::startup::{RunPosition, Startup, StartupOptions, use_startup};

@@ -1,4 +1,7 @@
 //! The layout shared by all player pages: the header, its sheets and the panes.
+//!
+//! A page calls [`start_session`] and then renders a [`Player`] with its own left pane, such as a lesson. The shell adds
+//! the stage, the workbench, the keyboard shortcuts and presentation mode.
 
 mod embedding;
 pub mod keys;
@@ -73,7 +76,7 @@ fn keep_presenting() {
 /// Prefetches the sheets and the workbench shortly after startup, so that they open without a delay.
 fn prefetch() {
     leptos::task::spawn_local(async {
-        crate::platform::prerender::wait_for_first_run().await;
+        prerender::wait_for_first_run().await;
         TimeoutFuture::new(1_500).await;
         // A chunk that fails to load is retried when it is opened.
         let _ = load_sheet::fetch().await;
@@ -83,7 +86,7 @@ fn prefetch() {
 
 /// Loads the workbench so that it renders in one pass. A failure is reported when the pane is displayed.
 pub async fn fetch_workbench() {
-    crate::platform::prerender::fetch_extras().await;
+    prerender::fetch_extras().await;
     let _ = load_workbench::fetch().await;
 }
 

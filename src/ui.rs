@@ -1,14 +1,18 @@
-//! A type-erased layer over Leptos. UI modules import it with `use crate::ui::*`.
+//! A type-erased layer over Leptos, and the widgets built on it. Nothing here knows about the page's run.
 //!
 //! Leptos is monomorphized for every signal type, closure and view shape, and users download every copy.
 //! The generic functions here only box their arguments and forward them, so Leptos sees a single value
-//! type and a single view type. Leptos still does the tracking, ownership, scheduling and reconciliation,
-//! and the names and markup follow the Leptos book.
+//! type and a single view type. Leptos still does the tracking, ownership, scheduling and reconciliation.
+//!
+//! Components import `crate::ui::*` instead of the Leptos prelude. The API follows the Leptos book, except that `view!`
+//! always returns a [`View`], nothing has to be `Send`, and element and attribute names aren't checked at compile time.
 
 mod browser;
 mod control_flow;
 mod notices;
 pub mod plot;
+pub mod prerender;
+pub mod script;
 mod signal;
 mod tag;
 mod view;

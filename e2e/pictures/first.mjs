@@ -1,7 +1,7 @@
 // Prerenders the home page and the first step of each lesson by running the app in a browser, so that
 // learners can read and answer while the app is still loading. `cargo xtask build --release` runs this if a
 // browser is available: `node e2e/pictures/first.mjs dist`. scripts/first.js shows the prerendered page, and
-// src/platform/prerender.rs removes it.
+// src/ui/prerender.rs removes it.
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { chromium } from '@playwright/test';

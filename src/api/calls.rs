@@ -10,8 +10,8 @@ use wasm_bindgen::JsValue;
 use super::{ApiResult, Page, act, as_u32, export, get_property, measure, search, to_js};
 use crate::lesson;
 use crate::platform::lab::{ask_for_consent, needs_consent};
-use crate::platform::page_url::Theme;
 use crate::session::SessionError;
+use crate::ui::widgets::Theme;
 use crate::ui::*;
 
 /// The limit for one `step` call, which blocks the page while it runs.

@@ -14,7 +14,6 @@ use leptos::ev::Custom;
 use super::fetch_code;
 use super::player::LessonPlayer;
 use super::prose::{blocks, line};
-use crate::platform::prerender;
 use crate::session::{self, use_editor, use_view_mode};
 use crate::ui::widgets::LazyPane;
 use crate::ui::*;

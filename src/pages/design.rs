@@ -1,6 +1,9 @@
 //! The architecture editor: a system file as a picture, as forms and as text, with the system running all the while.
 //!
 //! Its logic is in `faultline_design`, and the system runs in a worker.
+//!
+//! The only document is the file's text. Forms and gestures splice it, and the picture is laid out from the last valid
+//! version. The page uses neither the session nor the stage, because a timeline can't hold its traffic.
 
 mod extras;
 mod faults;

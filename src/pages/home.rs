@@ -14,9 +14,9 @@ use progress_controls::ProgressControls;
 use search::Search;
 
 use crate::platform::exchange::{Exchange, ExchangeStatusBar};
+use crate::platform::language;
 use crate::platform::page_url::PageKind;
 use crate::platform::progress::ProgressStore;
-use crate::platform::{language, prerender};
 use crate::ui::widgets::ThemeButton;
 use crate::ui::*;
 

@@ -1,4 +1,7 @@
 //! A protocol's sandbox: its playground, with the workbench and every knob behind Details.
+//!
+//! The playground is a lesson of one step. When the workbench, a link or the API brings a run with other settings,
+//! [`sandbox::adapt`] derives a plainer lesson for it, so every run has handles and a verdict.
 
 mod knobs;
 mod saved_run;

@@ -4,6 +4,7 @@
 //! progress and results under the header. Opening a run replaces the current one, which is kept so that the
 //! user can go back to it.
 
+mod chart;
 mod embedded;
 mod events;
 mod formats;
@@ -23,11 +24,11 @@ mod video;
 
 use std::rc::Rc;
 
+pub use chart::ChartToolbar;
 use faultline_player::runner::Screen;
 use faultline_sim::Timeline;
 pub use formats::{ExportFormat, export_text};
 pub use handout::{FORMATS as HANDOUT_FORMATS, HandoutControls};
-pub use image::capture_image;
 pub use json::run_from_json;
 pub use save::{download, file_name, text_blob};
 pub use share::Share;

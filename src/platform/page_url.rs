@@ -14,6 +14,7 @@ use crate::session::{
     CurrentLesson, CurrentRun, Feature, Restrictions, RunPosition, Speed, StartupOptions, use_playback,
     use_startup, use_view_mode,
 };
+use crate::ui::widgets::Theme;
 use crate::ui::*;
 
 /// The kind of page, read from the document's `data-page` attribute.
@@ -58,34 +59,6 @@ impl PageKind {
             | PageKind::Embed(slug) => slug.clone(),
             _ => String::new(),
         }
-    }
-}
-
-/// The color theme.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Theme {
-    /// Follows the system preference.
-    #[default]
-    Auto,
-    /// A light background.
-    Light,
-    /// A dark background.
-    Dark,
-}
-
-impl Theme {
-    /// Every theme, with its name in URLs and the API.
-    pub const ALL: [(&str, Theme); 3] =
-        [("auto", Theme::Auto), ("light", Theme::Light), ("dark", Theme::Dark)];
-
-    /// Returns the theme with the given name.
-    pub fn from_name(value: &str) -> Option<Theme> {
-        Theme::ALL.iter().find(|(name, _)| *name == value).map(|(_, theme)| *theme)
-    }
-
-    /// Returns the theme's name in URLs and the API.
-    pub fn name(self) -> &'static str {
-        Theme::ALL.iter().find(|(_, theme)| *theme == self).map_or("auto", |(name, _)| name)
     }
 }
 

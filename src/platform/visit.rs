@@ -2,6 +2,17 @@
 //!
 //! Values belong to one tab and one URL, and opening that URL again starts without them. They're handed to
 //! `scripts/visit.js` as they change, because no Rust code can be trusted to run after a trap.
+//!
+//! That script writes them to session storage when the page is hidden. It hears of a crash from the window's error
+//! events, the panic hook, and a check that the build adds to wasm-bindgen's glue, which sees the traps that a caller
+//! catches. It then puts the values in the history entry (or a sandboxed frame's name), which works even where storage
+//! is blocked, and reloads the page. A trap in a worker fails only that worker's job.
+//!
+//! | Crash | Response |
+//! |---|---|
+//! | The first | Restores everything. A task's moves are replayed |
+//! | Again within 15 seconds, before any input | Opens the step or the sandbox fresh, with progress and drafts |
+//! | Again, or a fifth time without any input | Stops, and shows the message in `scripts/failure.js` |
 
 use js_sys::{Function, Object, Reflect};
 use serde::Serialize;

@@ -1,4 +1,6 @@
-//! The items that the learner has picked out of the run.
+//! The items of the run that have the learner's attention.
+
+use std::rc::Rc;
 
 use faultline_model::{MsgId, NodeId};
 
@@ -30,6 +32,16 @@ impl Target {
     }
 }
 
+/// The nodes, events and messages that are involved in a violation.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Highlights {
+    pub nodes: Vec<NodeId>,
+    /// Event numbers.
+    pub events: Vec<u32>,
+    /// The messages that those events delivered or dropped.
+    pub messages: Vec<MsgId>,
+}
+
 handle! {
     /// The items that every pane marks.
     Selection of SelectionState
@@ -39,6 +51,7 @@ pub struct SelectionState {
     selected: RwSignal<Option<Target>>,
     highlighted: RwSignal<Option<Target>>,
     compared: RwSignal<Option<(usize, usize)>>,
+    evidence: RwSignal<Signal<Highlights>>,
 }
 
 pub fn use_selection() -> Selection {
@@ -51,6 +64,7 @@ impl Selection {
             selected: RwSignal::new(None),
             highlighted: RwSignal::new(None),
             compared: RwSignal::new(None),
+            evidence: RwSignal::new(Signal::stored(Highlights::default())),
         })
     }
 
@@ -79,5 +93,14 @@ impl Selection {
 
     pub fn compare(self, branches: Option<(usize, usize)>) {
         self.compared.set(branches);
+    }
+
+    /// Returns the evidence for violated properties, which is empty until the checks supply it.
+    pub fn evidence(self) -> Rc<Highlights> {
+        self.evidence.get().read()
+    }
+
+    pub fn set_evidence(self, evidence: Signal<Highlights>) {
+        self.evidence.set(evidence);
     }
 }

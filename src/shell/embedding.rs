@@ -8,11 +8,10 @@ use super::Heading;
 use super::sheets::copy_to_clipboard;
 use super::snippet::{Snippet, SnippetFormat};
 use crate::platform::exchange::HandoutControls;
-use crate::platform::page_url::Theme;
 use crate::platform::page_url::shareable_run;
 use crate::platform::{lab, language};
 use crate::session::{Feature, use_current_lesson, use_playback, use_run};
-use crate::ui::widgets::focus_on;
+use crate::ui::widgets::{Theme, focus_on};
 use crate::ui::*;
 
 /// The starting point of an embed.

@@ -19,10 +19,9 @@ use wasm_bindgen_futures::JsFuture;
 
 pub use self::fit::fit_text;
 pub use self::qr::{QrCode, audience_link};
-use crate::platform::page_url::Theme;
 use crate::session::{CurrentLesson, StepDirection, use_current_lesson, use_view_mode};
 use crate::shell::keys;
-use crate::ui::widgets::{Icon, LazyPane, lazy, use_theme};
+use crate::ui::widgets::{Icon, LazyPane, Theme, lazy, use_theme};
 use crate::ui::*;
 
 /// The path of the full-screen icon, on a 16×16 grid.

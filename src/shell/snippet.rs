@@ -3,8 +3,8 @@
 use faultline_model::text::escape;
 use faultline_player::runner::Screen;
 
-use crate::platform::page_url::Theme;
 use crate::session::Feature;
+use crate::ui::widgets::Theme;
 
 /// The settings of an embed.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -22,7 +22,6 @@ use crate::session::{
 };
 use crate::stage::faults::{MenuAnchor, has_actions};
 use crate::ui::*;
-use crate::workbench::checks::{Evidence, use_evidence};
 
 /// The smallest size that a scene is laid out for, in pixels. A smaller stage scales it down.
 const MIN_SIZE: (f64, f64) = (280.0, 200.0);
@@ -112,9 +111,9 @@ impl StageContext {
         });
         let (show_clocks, show_figure) = (RwSignal::new(false), RwSignal::new(true));
         let casting = Memo::new(move |_| casting(mode, setup, show_clocks.get(), show_figure.get()));
-        let evidence = use_evidence();
+        let selection = use_selection();
         let scene = Memo::new_owning(move |_| {
-            (Rc::new(scene(run, mode, setup, effects, &casting.read(), evidence)), true)
+            (Rc::new(scene(run, mode, setup, effects, selection, &casting.read())), true)
         });
         let requirements = track_requirements(casting, scene);
         let is_comparing = Memo::new(move |_| !mode.shows_details() && setup.staging().previous.is_some());
@@ -138,7 +137,7 @@ impl StageContext {
             run,
             playback: use_playback(),
             editor: use_editor(),
-            selection: use_selection(),
+            selection,
             mode,
             controller: use_controller(),
             setup,
@@ -277,8 +276,8 @@ fn scene(
     mode: ViewMode,
     setup: StageSetup,
     effects: StageEffects,
+    selection: Selection,
     casting: &Casting,
-    evidence: Evidence,
 ) -> Scene {
     let (snapshot, is_lesson) = (run.snapshot(), !mode.shows_details());
     let mut overlay = setup.staging().overlay.clone();
@@ -309,7 +308,9 @@ fn scene(
     let figure = run.with_timeline(|timeline| casting.figure_in(timeline.world())).flatten();
     let mut scene = describe(&snapshot.view, figure, casting, &overlay);
     scene.has_menus = config.has_menus;
-    for node in scene.nodes.iter_mut().filter(|node| !is_lesson && evidence.has_node(node.id)) {
+    for node in
+        scene.nodes.iter_mut().filter(|node| !is_lesson && selection.evidence().nodes.contains(&node.id))
+    {
         node.outline = Tone::Bad;
         node.description = tr!("{name}, in a violation", name = node.description);
     }

@@ -20,7 +20,6 @@ use crate::session::Target;
 use crate::stage::faults::{parse_target_id, target_id};
 use crate::ui::widgets::{LazyPane, deferred, focus_on, is_focus_lost};
 use crate::ui::*;
-use crate::workbench::checks::use_evidence;
 
 chunk! { extras: fn load_overlays(stage: StageContext) -> LazyPane { Rc::new(move || view! { <NameTag stage/><Sketch stage/> }) } }
 chunk! { figures: fn load_buttons(stage: StageContext) -> LazyPane { Rc::new(move || view! { <ParticleButtons stage/> }) } }
@@ -131,7 +130,6 @@ fn restore_focus(target: &Target, old_scene: &Scene) {
 
 /// Keeps the classes and attributes up to date that depend on more than an item itself.
 fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
-    let evidence = use_evidence();
     effect(move |_| {
         rebuilt.track();
         let field = stage.field.get()?;
@@ -144,7 +142,7 @@ fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
         mark(&field, "selected", stage.selection.selected().as_slice());
         let mut targets = vec![];
         if stage.mode.shows_details() {
-            targets.extend(evidence.highlights().messages.iter().map(|&id| Target::Msg(id)));
+            targets.extend(stage.selection.evidence().messages.iter().map(|&id| Target::Msg(id)));
         }
         mark(&field, "in-violation", &targets);
         targets.clear();

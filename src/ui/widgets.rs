@@ -2,7 +2,6 @@
 
 mod colors;
 pub mod editor;
-pub mod event_chain;
 mod file;
 mod focus;
 mod icons;
@@ -22,4 +21,4 @@ pub use lazy::{LazyPane, PaneFuture, deferred, lazy, lazy_from, spawn_eager, whe
 pub use menu::MenuBox;
 pub use site_header::SiteHeader;
 pub use tabs::{Tabs, id as tab_id};
-pub use theme::{ThemeButton, ThemeState, apply as apply_theme, use_theme};
+pub use theme::{Theme, ThemeButton, ThemeState, apply as apply_theme, use_theme};

@@ -19,7 +19,7 @@ mod verdict_history;
 use std::rc::Rc;
 
 pub use budget::{BUDGETS, Budgets};
-pub use evidence::{Evidence, Highlights, Violation, use_evidence};
+pub use evidence::{Evidence, Violation, use_evidence};
 use faultline_chunk::chunk;
 pub use search_panel::provide;
 

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use faultline_experiments::{Curve, CurveStyle, Provenance, Report, Row};
 use leptos::html::Div;
 
-use crate::ui::plot::{self, Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, Table, Toolbar};
+use crate::platform::exchange::ChartToolbar;
+use crate::ui::plot::{self, Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, Table};
 use crate::ui::*;
 
 /// The colors and dash patterns of an experiment's arms. Dashes ensure that curves differ by more than color.
@@ -166,7 +167,7 @@ fn toolbar(results: Memo<Option<Measurements>>, show_table: RwSignal<bool>, cont
         curve.points.iter().map(|(x, y)| vec![curve.name.clone(), x.to_string(), y.to_string()]).collect()
     };
     let data = Signal::derive(move || report().map(|report| table(&report, &all_points)).unwrap_or_default());
-    Toolbar { container, show_table, labels, file_stem, data }.render()
+    ChartToolbar { container, show_table, labels, file_stem, data }.render()
 }
 
 /// Returns a table with the `rows` of every curve.

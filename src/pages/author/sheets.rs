@@ -12,7 +12,7 @@ use super::preview::to_js;
 use crate::lesson::fetch_campaign;
 use crate::platform::exchange::{HANDOUT_FORMATS, download};
 use crate::platform::language;
-use crate::platform::script::Script;
+use crate::ui::script::Script;
 use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
 

@@ -97,7 +97,6 @@ fn render_stage() -> View {
         Ok(demo) => demo,
         Err(error) => return view! { <p class="lazy" role="alert">{error.to_string()}</p> },
     };
-    crate::workbench::checks::Evidence::provide();
     mode.set_details(false);
     setup.update_config(|config| config.labels = labels());
     editor.open(timeline);

@@ -10,7 +10,6 @@ use super::{assignment_url, navigate, storage};
 use crate::api;
 use crate::lesson::{self, AssignedPane};
 use crate::platform::page_url::PageUrl;
-use crate::platform::prerender;
 use crate::session::{Feature, StartupOptions, use_current_lesson, use_startup, use_view_mode};
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::{Icon, LazyPane, ThemeButton, lazy_from};

@@ -10,7 +10,6 @@ use super::{outcome_class, outcome_label, storage};
 use crate::api;
 use crate::lesson::{self, ReviewPane};
 use crate::platform::page_url::PageUrl;
-use crate::platform::prerender;
 use crate::session::{Feature, StartupOptions, use_playback, use_run, use_startup, use_view_mode};
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::{LazyPane, ThemeButton, lazy_from};

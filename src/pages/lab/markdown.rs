@@ -4,7 +4,7 @@ use faultline_course::Href;
 use leptos::html::Div;
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag as Markup};
 
-use crate::platform::script;
+use crate::ui::script;
 use crate::ui::*;
 
 /// Elements nested deeper than this are flattened, because building a view is recursive.

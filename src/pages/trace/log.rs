@@ -10,7 +10,6 @@ use leptos::html::Div;
 use super::{PageState, test_run};
 use crate::session::{Navigator, Selection, Target, use_navigator, use_run, use_selection};
 use crate::ui::*;
-use crate::workbench::checks::use_evidence;
 use crate::workbench::inspector::visible_rows;
 use crate::workbench::spacetime::{Diagram, RunKind};
 
@@ -128,8 +127,7 @@ fn event_row(row: usize, event: u32) -> View {
     let is_current = Memo::new(move |_| run.cursor() == event);
     let is_highlighted = Memo::new(move |_| selection.highlighted() == Some(Target::Event(event)));
     let highlight = move |on: bool| selection.highlight(on.then_some(Target::Event(event)));
-    let evidence = use_evidence();
-    let in_violation = Memo::new(move |_| evidence.has_event(event));
+    let in_violation = Memo::new(move |_| selection.evidence().events.contains(&event));
     view! {
         <li style:--place=row.to_string() class:in-violation=in_violation class:highlighted=is_highlighted class:here=is_current>
             <button

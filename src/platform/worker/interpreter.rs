@@ -10,7 +10,7 @@ use wasm_bindgen::JsCast;
 use super::lab::LabResponse;
 use super::search::now_ms;
 use super::server::{is_worker, post};
-use crate::platform::script::{self, Script};
+use crate::ui::script::{self, Script};
 
 /// The number of handler calls per job that are reported one by one. Code that gets stuck nearly always does so
 /// early, and reporting every call would slow down a search.

@@ -11,7 +11,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
 use super::{LazyPane, lazy_from};
-use crate::platform::script::{self, Script};
+use crate::ui::script::{self, Script};
 use crate::ui::*;
 
 /// The text of CodeMirror's own controls and announcements.

@@ -45,7 +45,7 @@ pub fn when_fetched<T: 'static>(
     fn spawn<T: 'static>(fetch: Box<dyn Fn() -> ChunkFuture<T>>, on_load: Box<dyn FnOnce(T)>) {
         let (owner, alive) = (Owner::current().unwrap_or_default().downgrade(), StoredValue::new(()));
         spawn_eager(Box::pin(async move {
-            crate::platform::prerender::wait_for_first_run().await;
+            prerender::wait_for_first_run().await;
             while let (fetched, Some(()), Some(owner)) =
                 (fetch().await, alive.try_get_value(), owner.upgrade())
             {

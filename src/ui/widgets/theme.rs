@@ -1,10 +1,37 @@
 //! The color theme, taken from the URL, the saved preference or the system setting, in that order.
 
 use super::Icon;
-use crate::platform::page_url::Theme;
 use crate::ui::*;
 
 const STORAGE_KEY: &str = "faultline-theme";
+
+/// The color theme.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Theme {
+    /// Follows the system preference.
+    #[default]
+    Auto,
+    /// A light background.
+    Light,
+    /// A dark background.
+    Dark,
+}
+
+impl Theme {
+    /// Every theme, with its name in URLs and the API.
+    pub const ALL: [(&str, Theme); 3] =
+        [("auto", Theme::Auto), ("light", Theme::Light), ("dark", Theme::Dark)];
+
+    /// Returns the theme with the given name.
+    pub fn from_name(value: &str) -> Option<Theme> {
+        Theme::ALL.iter().find(|(name, _)| *name == value).map(|(_, theme)| *theme)
+    }
+
+    /// Returns the theme's name in URLs and the API.
+    pub fn name(self) -> &'static str {
+        Theme::ALL.iter().find(|(_, theme)| *theme == self).map_or("auto", |(name, _)| name)
+    }
+}
 
 /// The current theme.
 #[derive(Clone, Copy)]

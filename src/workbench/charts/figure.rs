@@ -7,9 +7,9 @@ use leptos::html::Div;
 
 use super::Panel;
 use super::chart::{Axis, Chart, Lane};
-use crate::platform::exchange::file_name;
+use crate::platform::exchange::{ChartToolbar, file_name};
 use crate::session::{CurrentRun, Navigator, Playback, use_navigator, use_playback, use_run};
-use crate::ui::plot::{Axes, Domain, Layout, Margins, Plot, Series, Style, Table, Toolbar};
+use crate::ui::plot::{Axes, Domain, Layout, Margins, Plot, Series, Style, Table};
 use crate::ui::*;
 
 /// The maximum number of table rows on the page. The CSV export has no limit.
@@ -220,7 +220,7 @@ impl Figure {
         });
         let file_stem = Signal::derive(move || file_name(run, &format!("-{id}")));
         let data = Signal::derive(move || self.read(Chart::to_table).unwrap_or_default());
-        Toolbar { container, show_table, labels, file_stem, data }.render()
+        ChartToolbar { container, show_table, labels, file_stem, data }.render()
     }
 
     fn data_table(self) -> View {

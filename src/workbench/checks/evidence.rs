@@ -3,41 +3,19 @@
 //! Every pane highlights the evidence for invariants that are violated at the cursor. A violation that the
 //! learner selects stays highlighted when the cursor moves, so its earlier events can be inspected.
 
-use std::rc::Rc;
-
 use faultline_check::checkers::CheckResult;
 use faultline_chunk::chunk;
-use faultline_model::{MilestoneRef, MsgId, NodeId, sort_by_key};
+use faultline_model::{MilestoneRef, NodeId, sort_by_key};
 use faultline_scene::Names;
 use faultline_sim::{Event, EventKind, LastChange, Operation, Timeline, VerdictView};
 
 use super::verdict_history::VerdictHistory;
 use crate::session::{
-    CurrentRun, Playback, Selection, Target, use_navigator, use_playback, use_run, use_selection,
+    CurrentRun, Highlights, Playback, Selection, Target, use_navigator, use_playback, use_run, use_selection,
 };
-use crate::ui::widgets::event_chain::ChainItem;
 use crate::ui::widgets::{focus_on, when_fetched};
 use crate::ui::*;
-
-/// The nodes, events and messages to highlight.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Highlights {
-    nodes: Vec<NodeId>,
-    /// Event numbers.
-    pub events: Vec<u32>,
-    /// The messages that those events delivered or dropped.
-    pub messages: Vec<MsgId>,
-}
-
-impl Highlights {
-    fn add(&mut self, violation: &Violation, timeline: &Timeline) {
-        self.nodes.extend(&violation.nodes);
-        for &event in &violation.events {
-            self.events.push(event);
-            self.messages.extend(timeline.event(event).and_then(|event| event.msg_id));
-        }
-    }
-}
+use crate::workbench::event_chain::ChainItem;
 
 /// A violated property and its evidence.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -128,6 +106,12 @@ impl Violation {
         Violation { events, ..Violation::default() }
     }
 
+    fn add_to(&self, highlights: &mut Highlights, timeline: &Timeline) {
+        highlights.nodes.extend(&self.nodes);
+        highlights.events.extend(&self.events);
+        highlights.messages.extend(self.events.iter().filter_map(|&event| timeline.event(event)?.msg_id));
+    }
+
     fn new(
         timeline: &Timeline,
         name: String,
@@ -174,14 +158,8 @@ pub struct Evidence {
     playback: Playback,
     selection: Selection,
     /// `None` until the chunk that computes the evidence has loaded.
-    memos: RwSignal<Option<EvidenceMemos>>,
+    history: RwSignal<Option<Memo<Option<VerdictHistory>>>>,
     selected: RwSignal<Option<Violation>>,
-}
-
-#[derive(Clone, Copy)]
-struct EvidenceMemos {
-    history: Memo<Option<VerdictHistory>>,
-    highlights: Memo<Highlights>,
 }
 
 chunk! { extras: fn load_tracker() -> fn(Evidence) { Evidence::start_tracking } }
@@ -198,7 +176,7 @@ impl Evidence {
             run: use_run(),
             playback: use_playback(),
             selection: use_selection(),
-            memos: RwSignal::new(None),
+            history: RwSignal::new(None),
             selected: RwSignal::new(None),
         };
         provide_context(evidence);
@@ -206,7 +184,6 @@ impl Evidence {
     }
 
     fn start_tracking(self) {
-        let Evidence { selected, memos, .. } = self;
         // Don't recompute during playback, when the result would change too fast to read.
         let history = Memo::new(move |previous: Option<&Option<VerdictHistory>>| {
             let previous = previous.and_then(Option::as_ref);
@@ -217,49 +194,38 @@ impl Evidence {
             let run_id = self.run.events_revision();
             self.run.with_timeline(|timeline| VerdictHistory::at_cursor(previous, timeline, run_id, holds))
         });
+        self.history.set(Some(history));
         let highlights = Memo::new(move |_| {
             let view = self.run.view();
             let mut highlights = Highlights::default();
             for (index, verdict) in
                 view.verdicts.iter().enumerate().filter(|(_, verdict)| verdict.is_violated())
             {
-                let since = last_change(self.playback, history, index);
+                let since = self.last_change(index);
                 self.run.with_timeline(|timeline| {
-                    highlights
-                        .add(&Violation::from_property(timeline, &self.run.names(), verdict, since), timeline)
+                    Violation::from_property(timeline, &self.run.names(), verdict, since)
+                        .add_to(&mut highlights, timeline)
                 });
             }
-            if let Some(violation) = valid_selection(self.run, selected) {
-                self.run.with_timeline(|timeline| highlights.add(&violation, timeline));
+            if let Some(violation) = self.selected() {
+                self.run.with_timeline(|timeline| violation.add_to(&mut highlights, timeline));
             }
             highlights
         });
-        memos.set(Some(EvidenceMemos { history, highlights }));
-    }
-
-    /// Returns everything that is currently highlighted.
-    pub fn highlights(self) -> Rc<Highlights> {
-        self.memos.get().map(|memos| memos.highlights.read()).unwrap_or_default()
+        self.selection.set_evidence(highlights.into());
     }
 
     /// Returns when the verdict at `index` last changed, or `None` during playback.
     pub fn last_change(self, index: usize) -> Option<LastChange> {
-        last_change(self.playback, self.memos.get()?.history, index)
+        let since = self.history.get()?.with(|history| history.as_ref()?.last_changes.get(index).copied());
+        since.filter(|_| !self.playback.is_playing())
     }
 
-    /// Returns `true` if `node` is highlighted.
-    pub fn has_node(self, node: NodeId) -> bool {
-        self.highlights().nodes.contains(&node)
-    }
-
-    /// Returns `true` if `event` is highlighted.
-    pub fn has_event(self, event: u32) -> bool {
-        self.highlights().events.contains(&event)
-    }
-
-    /// Returns the violation that the learner selected.
+    /// Returns the violation that the learner selected, if its events are still part of the current branch.
     pub fn selected(self) -> Option<Violation> {
-        valid_selection(self.run, self.selected)
+        let violation = self.selected.get()?;
+        let branch = self.run.branches().iter().position(|branch| branch.current);
+        (branch == Some(violation.branch) && self.run.len() >= violation.cursor).then_some(violation)
     }
 
     /// Keeps `violation` highlighted, or clears the selection if it is `None`.
@@ -337,23 +303,6 @@ impl Evidence {
     }
 }
 
-fn last_change(
-    playback: Playback,
-    history: Memo<Option<VerdictHistory>>,
-    index: usize,
-) -> Option<LastChange> {
-    let since = history.with(|history| history.as_ref()?.last_changes.get(index).copied());
-    since.filter(|_| !playback.is_playing())
-}
-
-/// Returns the selected violation, provided that its events are still part of the current branch.
-fn valid_selection(run: CurrentRun, selected: RwSignal<Option<Violation>>) -> Option<Violation> {
-    let violation = selected.get()?;
-    run.events_revision();
-    let branch = run.with_timeline(|timeline| timeline.branches().iter().position(|branch| branch.current));
-    (branch.flatten() == Some(violation.branch) && run.len() >= violation.cursor).then_some(violation)
-}
-
 #[cfg(test)]
 mod tests {
     use faultline_catalog as catalog;
@@ -404,7 +353,7 @@ mod tests {
         assert_eq!(labels, ["S1 leads until it crashes in event 6", "S3 leads: this causes the violation"]);
         assert_eq!(violation.events, [3, last]);
         let mut highlights = Highlights::default();
-        highlights.add(&violation, &timeline);
+        violation.add_to(&mut highlights, &timeline);
         assert_eq!(
             (highlights.nodes.len(), highlights.messages.len()),
             (2, 2),

@@ -8,10 +8,9 @@ use leptos::html::Div;
 use super::scroll::{scroll_to_reveal, visible_rows};
 use super::why::Why;
 use crate::session::{CurrentRun, Playback, Target, use_playback, use_run, use_selection};
-use crate::ui::widgets::event_chain::select;
 use crate::ui::widgets::{focus_on, preserve_focus};
 use crate::ui::*;
-use crate::workbench::checks::use_evidence;
+use crate::workbench::event_chain::select;
 
 /// The row height. Must match `style/inspector.css`.
 const ROW_PX: f64 = 62.0;
@@ -107,7 +106,6 @@ fn EventRow(row: usize, number: u32, count: Memo<usize>) -> impl IntoView {
         Memo::new(move |_| (!is_future.get()).then(|| untrack(|| logged_output(run, number))).flatten());
     // The tab stop is at the cursor, or on the first row at the start of the run.
     let is_tab_stop = Memo::new(move |_| run.cursor().max(run.start() + 1) == number);
-    let evidence = use_evidence();
     let explain = move |_| {
         select(run, selection, number);
         request_animation_frame(|| _ = focus_on(".why-head"));
@@ -122,7 +120,7 @@ fn EventRow(row: usize, number: u32, count: Memo<usize>) -> impl IntoView {
             class:ahead=is_future
             class:highlighted=is_highlighted
             class:intervention=intervention
-            class:in-violation=move || evidence.has_event(number)
+            class:in-violation=move || selection.evidence().events.contains(&number)
         >
             <button
                 type="button"

@@ -7,9 +7,9 @@ use faultline_sim::{CauseKind, Narration, TextRun, Timeline, cause_chain, effect
 
 use super::state::{narration_card, value};
 use crate::session::{use_playback, use_run, use_selection};
-use crate::ui::widgets::event_chain::{self, ChainItem};
 use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
+use crate::workbench::event_chain::{self, ChainItem};
 
 /// The maximum number of effects listed.
 const MAX_EFFECTS: usize = 40;

@@ -23,10 +23,10 @@ use super::lanes::{HeaderState, LaneHeaders};
 use super::model::DiagramModel;
 use super::state::{DiagramState, RunKind};
 use super::svg::{AxisTicks, HiddenLabels, Lanes, Names, Strokes};
+use crate::session::Highlights;
 use crate::session::{CurrentRun, use_playback, use_run, use_selection};
 use crate::ui::widgets::hue_attr;
 use crate::ui::*;
-use crate::workbench::checks::{Highlights, use_evidence};
 
 /// The space-time diagram of the session's run.
 #[component]
@@ -259,9 +259,9 @@ fn button_events(diagram: DiagramState, tab_stop: Memo<u32>) -> Memo<Vec<u32>> {
 
 /// Returns SVG paths for the messages involved in a violation and for the rings around its events.
 fn violation_paths(diagram: DiagramState) -> Memo<(String, String)> {
-    let evidence = use_evidence();
+    let selection = use_selection();
     Memo::new(move |_| {
-        let Highlights { events, messages, .. } = Highlights::clone(&evidence.highlights());
+        let Highlights { events, messages, .. } = Highlights::clone(&selection.evidence());
         if events.is_empty() {
             return Default::default();
         }
@@ -308,12 +308,12 @@ fn Notes(diagram: DiagramState) -> impl IntoView {
     });
     let vectors = Memo::new(move |_| vector_notes(diagram));
     let epochs = Memo::new(move |_| epoch_notes(diagram));
-    let evidence = use_evidence();
+    let selection = use_selection();
     let messages = Memo::new(move |_| {
         if diagram.kind != RunKind::Recording {
             return vec![];
         }
-        let (frame, window, highlights) = (frame.get(), diagram.visible(), evidence.highlights());
+        let (frame, window, highlights) = (frame.get(), diagram.visible(), selection.evidence());
         let label = |event| untrack(|| diagram.run.narrate(event)).unwrap_or_default().headline;
         model.with(|model| {
             let mut notes = message_notes(&model.trace, &frame, window, &highlights.events, &label);

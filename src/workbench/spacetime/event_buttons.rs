@@ -7,10 +7,9 @@ use super::geometry::Frame;
 use super::lanes::LaneLayout;
 use super::model::DiagramModel;
 use super::trace::{Dot, Mark, Trace};
-use crate::session::use_run;
+use crate::session::{use_run, use_selection};
 use crate::ui::widgets::preserve_focus;
 use crate::ui::*;
-use crate::workbench::checks::use_evidence;
 
 /// The maximum number of buttons in the DOM. Dense windows get buttons only near the cursor or focus.
 const MAX_BUTTONS: usize = 240;
@@ -111,7 +110,7 @@ pub fn EventButtons(
     #[prop(into)]
     stop: Signal<u32>,
 ) -> impl IntoView {
-    let (run, evidence) = (use_run(), use_evidence());
+    let (run, selection) = (use_run(), use_selection());
     // An event is narrated with the names at the cursor, which lack the nodes that join later.
     let node_count = Memo::new(move |_| run.view().nodes.len());
     let button = move |event: u32| {
@@ -129,7 +128,7 @@ pub fn EventButtons(
             untrack(|| run.narrate(event)).map(|narration| narration.text).unwrap_or_default()
         });
         let current = Memo::new(move |_| run.cursor() == event);
-        let label = move || match evidence.has_event(event) {
+        let label = move || match selection.evidence().events.contains(&event) {
             true => tr!("{description}, in a violation", description = name.get()),
             false => name.get(),
         };

@@ -19,7 +19,7 @@ pub fn render(
     site: Option<&str>,
 ) -> Result<String> {
     let mut head = head(page, style, site);
-    // Lessons defer their preloads; see src/platform/prerender.rs.
+    // Lessons defer their preloads; see src/ui/prerender.rs.
     let attribute = if page.path.starts_with("lesson/") { "data-later" } else { "rel" };
     for file in preloads {
         head.push_str(&format!(

@@ -1,4 +1,4 @@
-//! Bundles `scripts/modules/`, the JavaScript that the app imports on demand (see `src/platform/script.rs`).
+//! Bundles `scripts/modules/`, the JavaScript that the app imports on demand (see `src/ui/script.rs`).
 
 use std::path::Path;
 use std::process::Stdio;
