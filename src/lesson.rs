@@ -3,8 +3,9 @@
 //! The lesson's logic is in [`faultline_player::player`], and the run is in the session. This module connects
 //! the two and renders the text.
 //!
-//! The logic has no timers or I/O. [`LessonPlayer`] feeds it the learner's actions, elapsed screen time and the run's
-//! events, and carries out the commands that it returns. Puzzles, incidents and sandboxes are lessons too.
+//! The logic has no timers or I/O. [`LessonPlayer`] feeds it the learner's actions, elapsed screen time and
+//! the run's events, and carries out the commands that it returns. Puzzles, incidents and sandboxes are
+//! lessons too.
 
 mod adviser;
 mod assigned;

@@ -1,7 +1,8 @@
 //! The site's pages, with one module per address.
 //!
-//! Every page is a static HTML file that `cargo xtask build` generates, so there is no server or client-side routing.
-//! [`Page`] renders the one that the document names. Only the lesson page is in the first download; the rest are chunks.
+//! Every page is a static HTML file that `cargo xtask build` generates, so there is no server or client-side
+//! routing. [`Page`] renders the one that the document names. Only the lesson page is in the first download;
+//! the rest are chunks.
 
 mod author;
 mod custom;

@@ -2,12 +2,14 @@
 //!
 //! # How work survives
 //!
-//! [`progress`], homework and each [`draft`] are written to local storage as they change, never after a delay, and only
-//! local storage counts as saved. A goal is saved when it's earned, although its verdict waits for the run to play out.
-//! Tabs share that storage, so every write reads first: progress is merged, and another tab's draft is set aside.
+//! [`progress`], homework and each [`draft`] are written to local storage as they change, never after a
+//! delay, and only local storage counts as saved. A goal is saved when it's earned, although its verdict
+//! waits for the run to play out. Tabs share that storage, so every write reads first: progress is merged,
+//! and another tab's draft is set aside.
 //!
-//! State that belongs to one tab goes through [`visit`]: the sandbox's run, the learner's place in a lesson, the moves
-//! in a task, and the tab's own draft. It survives a reload, Back and a crash, but a link always opens what it names.
+//! State that belongs to one tab goes through [`visit`]: the sandbox's run, the learner's place in a lesson,
+//! the moves in a task, and the tab's own draft. It survives a reload, Back and a crash, but a link always
+//! opens what it names.
 
 pub mod draft;
 pub mod exchange;

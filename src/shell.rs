@@ -1,7 +1,7 @@
 //! The layout shared by all player pages: the header, its sheets and the panes.
 //!
-//! A page calls [`start_session`] and then renders a [`Player`] with its own left pane, such as a lesson. The shell adds
-//! the stage, the workbench, the keyboard shortcuts and presentation mode.
+//! A page calls [`start_session`] and then renders a [`Player`] with its own left pane, such as a lesson. The
+//! shell adds the stage, the workbench, the keyboard shortcuts and presentation mode.
 
 mod embedding;
 pub mod keys;

@@ -3,9 +3,10 @@
 //! `faultline_scene` decides what is drawn and where. This module puts its frames into the document and adds
 //! interaction: focus, highlighting, gestures and menus.
 //!
-//! A lesson's player supplies the handles. The home page and the code lab have no player, so [`FreePlay`] turns the same
-//! legal moves into theirs. There and in a playground, a tap makes its target's move if it has exactly one, and otherwise
-//! opens a menu of all its faults. A right click, a long press and Shift+Enter always open the menu.
+//! A lesson's player supplies the handles. The home page and the code lab have no player, so [`FreePlay`]
+//! turns the same legal moves into theirs. There and in a playground, a tap makes its target's move if it has
+//! exactly one, and otherwise opens a menu of all its faults. A right click, a long press and Shift+Enter
+//! always open the menu.
 
 mod context;
 pub mod faults;

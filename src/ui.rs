@@ -4,8 +4,9 @@
 //! The generic functions here only box their arguments and forward them, so Leptos sees a single value
 //! type and a single view type. Leptos still does the tracking, ownership, scheduling and reconciliation.
 //!
-//! Components import `crate::ui::*` instead of the Leptos prelude. The API follows the Leptos book, except that `view!`
-//! always returns a [`View`], nothing has to be `Send`, and element and attribute names aren't checked at compile time.
+//! Components import `crate::ui::*` instead of the Leptos prelude. The API follows the Leptos book, except
+//! that `view!` always returns a [`View`], nothing has to be `Send`, and element and attribute names aren't
+//! checked at compile time.
 
 mod browser;
 mod control_flow;

@@ -1,8 +1,8 @@
 //! Everything behind the Details button.
 //!
-//! The panes show the same run as the stage, and stay in step only through [`crate::session`]. They treat states,
-//! verdicts and knobs as data, so a new protocol needs no code here. They're loaded on demand, and under heavy traffic
-//! they read a throttled copy of the run.
+//! The panes show the same run as the stage, and stay in step only through [`crate::session`]. They treat
+//! states, verdicts and knobs as data, so a new protocol needs no code here. They're loaded on demand, and
+//! under heavy traffic they read a throttled copy of the run.
 
 pub mod charts;
 pub mod checks;

@@ -2,8 +2,9 @@
 //!
 //! Its logic is in `faultline_design`, and the system runs in a worker.
 //!
-//! The only document is the file's text. Forms and gestures splice it, and the picture is laid out from the last valid
-//! version. The page uses neither the session nor the stage, because a timeline can't hold its traffic.
+//! The only document is the file's text. Forms and gestures splice it, and the picture is laid out from the
+//! last valid version. The page uses neither the session nor the stage, because a timeline can't hold its
+//! traffic.
 
 mod extras;
 mod faults;

@@ -3,8 +3,8 @@
 //! Code never runs on the page before a worker has survived it, and code from a link or a file never runs at all
 //! before the user has agreed.
 //!
-//! The lab's protocol isn't in the catalog until one of these pages registers it. Every other way of opening a run
-//! checks `needs_consent` and passes such a run here.
+//! The lab's protocol isn't in the catalog until one of these pages registers it. Every other way of opening
+//! a run checks `needs_consent` and passes such a run here.
 
 mod cards;
 mod code_pane;

@@ -1,7 +1,7 @@
 //! A protocol's sandbox: its playground, with the workbench and every knob behind Details.
 //!
-//! The playground is a lesson of one step. When the workbench, a link or the API brings a run with other settings,
-//! [`sandbox::adapt`] derives a plainer lesson for it, so every run has handles and a verdict.
+//! The playground is a lesson of one step. When the workbench, a link or the API brings a run with other
+//! settings, [`sandbox::adapt`] derives a plainer lesson for it, so every run has handles and a verdict.
 
 mod knobs;
 mod saved_run;
@@ -87,8 +87,8 @@ impl Loader {
         }
     }
 
-    /// Downloads a protocol, its playground and the code that draws its figures and, after a reload, replays the previous
-    /// run. Fails with a message for the user.
+    /// Downloads a protocol, its playground and the code that draws its figures and, after a reload, replays
+    /// the previous run. Fails with a message for the user.
     pub async fn prepare(self, slug: &str) -> Result<Prepared, String> {
         self.startup.fetch_protocols(slug).await?;
         let info = catalog::describe(slug).map_err(|error| error.to_string())?;

@@ -127,7 +127,8 @@ pub fn use_exchange() -> Exchange {
 }
 
 impl Exchange {
-    /// Creates the page's exchange and provides it as context. The page's session, if it has one, must come first.
+    /// Creates the page's exchange and provides it as context. The page's session, if it has one, must come
+    /// first.
     pub fn provide(page: &PageKind) -> Exchange {
         let exchange = Exchange {
             host: use_context().map(|run| Host {

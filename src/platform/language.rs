@@ -1,7 +1,7 @@
 //! Selects the page's language and loads its message catalog, `locales/<language>.mo`.
 //!
-//! A catalog is fetched only if the visitor has chosen a language. Pages that don't load the app, such as the glossary,
-//! carry their translations in `<template>` elements, which `scripts/static.js` swaps in.
+//! A catalog is fetched only if the visitor has chosen a language. Pages that don't load the app, such as the
+//! glossary, carry their translations in `<template>` elements, which `scripts/static.js` swaps in.
 
 use std::sync::OnceLock;
 

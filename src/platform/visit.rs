@@ -3,10 +3,11 @@
 //! Values belong to one tab and one URL, and opening that URL again starts without them. They're handed to
 //! `scripts/visit.js` as they change, because no Rust code can be trusted to run after a trap.
 //!
-//! That script writes them to session storage when the page is hidden. It hears of a crash from the window's error
-//! events, the panic hook, and a check that the build adds to wasm-bindgen's glue, which sees the traps that a caller
-//! catches. It then puts the values in the history entry (or a sandboxed frame's name), which works even where storage
-//! is blocked, and reloads the page. A trap in a worker fails only that worker's job.
+//! That script writes them to session storage when the page is hidden. It hears of a crash from the window's
+//! error events, the panic hook, and a check that the build adds to wasm-bindgen's glue, which sees the traps
+//! that a caller catches. It then puts the values in the history entry (or a sandboxed frame's name), which
+//! works even where storage is blocked, and reloads the page. A trap in a worker fails only that worker's
+//! job.
 //!
 //! | Crash | Response |
 //! |---|---|

@@ -1,4 +1,4 @@
-//! The way from the stage and the transport to the page's logic: a lesson player, the code lab or the home page's demo.
+//! Input for the page's logic: a lesson player, the code lab or the home page's demo.
 
 use std::rc::Rc;
 
@@ -23,7 +23,8 @@ pub enum StepDirection {
     Previous,
 }
 
-/// The receiver of the learner's input and the run's events. It ignores them until the page attaches its handlers.
+/// The receiver of the learner's input and the run's events. It ignores them until the page attaches its
+/// handlers.
 #[derive(Clone, Copy)]
 pub struct Controller {
     handlers: StoredValue<Option<Handlers>>,

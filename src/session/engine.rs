@@ -90,7 +90,8 @@ impl Engine {
         Ok(())
     }
 
-    /// Describes the event that led to `view` in a lesson's words, or repeats `last` if the lesson has none for it.
+    /// Describes the event that led to `view` in a lesson's words, or repeats `last` if the lesson has none
+    /// for it.
     pub fn narrate(&self, labels: &Labels, view: &WorldView, last: &WorldView) -> Option<Narration> {
         if labels.is_streaming() {
             // Streaming runs don't narrate individual events, so the previous world isn't needed.

@@ -88,7 +88,8 @@ impl Navigator {
         self.seek(self.publisher.read(|engine| engine.timeline.events().position_at(time)).unwrap_or(0));
     }
 
-    /// Moves the cursor before the first event that hasn't been forgotten. A lesson stops at the end of its setup.
+    /// Moves the cursor before the first event that hasn't been forgotten. A lesson stops at the end of its
+    /// setup.
     pub fn seek_to_start(self) {
         let skips_setup = self.publisher.is_simplified.get_untracked();
         self.seek(if skips_setup { self.publisher.start_cursor.get_untracked() } else { 0 });

@@ -317,13 +317,12 @@ impl RunPlayer {
         self.playback.time_us();
         let (playhead, expected) = &*self.playhead.read_value();
         let is_following = *expected == self.run.cursor();
+        let is_moving = is_following && playhead.is_past(view.time);
         Overlay {
             banner: outcome.filter(|_| !self.mode.shows_details()),
             outlines: culprits.map(|node| (node.node, Tone::Bad)).collect(),
             arriving: if is_following { playhead.arriving().to_vec() } else { vec![] },
-            paused: !self.mode.shows_details()
-                && !(is_following && playhead.is_past(view.time))
-                && self.is_scripted_now(),
+            paused: !self.mode.shows_details() && !is_moving && self.is_scripted_now(),
             ..self.free_play().map(FreePlay::overlay).unwrap_or_default()
         }
     }

@@ -23,7 +23,7 @@ struct Hint {
     run: CurrentRun,
     playback: Playback,
     state: RwSignal<HintState>,
-    /// The session revision that the hint applies to.
+    /// The revision of the run that the hint applies to.
     revision: RwSignal<u64>,
     revealed: RwSignal<bool>,
     task: StoredValue<Option<WorkerTask>>,

@@ -47,7 +47,7 @@ enum Progress {
     Impossible,
 }
 
-/// The exercise for the current run's history. Notifies the session when it is solved.
+/// The exercise for the current run's history. Tells the lesson when it is solved.
 #[component]
 pub fn OrderingExercise() -> impl IntoView {
     let (run, controller) = (use_run(), use_controller());
