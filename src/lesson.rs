@@ -19,7 +19,6 @@ mod goals;
 mod incidents;
 mod knobs;
 mod map;
-mod matching;
 mod paging;
 mod panels;
 mod place;

@@ -25,7 +25,6 @@ export interface Goal {
 export interface Step {
   title: string;
   prediction?: { options: Option[] };
-  matching?: object;
   /** A choice if `buttons` is set, and otherwise a slider. `none` labels the answer that no value works, and `says` has the feedback on wrong values. */
   dial?: { label: string; values: { label: string }[]; buttons?: boolean; repairs?: object; none?: string; says?: { label: string; text: string }[] };
   task?: object;
@@ -33,7 +32,6 @@ export interface Step {
   goals?: Goal[];
   /** The follow-up runs. */
   again?: { about: Line; button?: string }[];
-  contrast?: { failing: { label: string } };
   chart?: object;
   show?: string;
 }

@@ -235,7 +235,7 @@ export class Player {
 
   /**
    * Plays the current step: its prediction, choice, task and follow-up runs. Returns `false` if the step is
-   * still open, because it needs a slider, an ordering or a matching.
+   * still open, because it needs a slider or an ordering.
    */
   async playStep(step: Step): Promise<boolean> {
     const phase = async () => (await this.status()).phase;

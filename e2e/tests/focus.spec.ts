@@ -34,27 +34,26 @@ test('Tab and Enter answer a question and advance', { tag: '@core' }, async ({ p
   await player.expectStep(2, (await player.status()).steps);
 });
 
-test('showing and leaving a contrasting run preserves focus', async ({ page, player }) => {
-  await extendFirstStep(page, {
-    contrast: {
-      about: [{ text: 'One text is lost, or none is.' }],
-      failing: { label: 'A lossy link', trial: { script: 'at 13ms drop Ana->Bo Message\nrun 100ms\nexpect violated losses-detected' } },
-      fixed: { label: 'A reliable link', trial: { script: 'run 100ms\nexpect holds losses-detected' } },
-    },
-  });
+test('showing and leaving the run of an answer preserves focus', async ({ page, player }) => {
+  const answer = (text: string, right: boolean) => ({ text: [{ text }], right, feedback: [], belief: { script: 'expect holds losses-detected' } });
+  const prediction = { question: [{ text: 'Is a loss missed?' }], options: [answer('No', true), answer('Yes', false)] };
+  await extendFirstStep(page, { prediction, task: undefined, goals: undefined, again: undefined, stage: {} });
   await player.openWorkbench('message-loss');
+  await player.lesson.getByRole('button', { name: 'No', exact: true }).click();
+  await expect(player.lesson.getByRole('button', { name: 'Run it' })).toBeVisible();
+  await expect(player.liveRegion).toContainText('Right.');
   await player.lesson.getByRole('heading', { level: 1 }).focus();
-  await tabTo(page, 'Tab', 'Show the run: A lossy link');
+  await tabTo(page, 'Tab', 'Run it');
   await page.keyboard.press('Enter');
-  await expect(player.liveRegion).toHaveText('The two runs are identical up to here. Step forward to see them diverge.');
+  await expect(player.liveRegion).toHaveText('The run went as expected.');
   await expect.poll(() => focusedText(page)).toBe('Back to my run');
   await page.keyboard.press('Enter');
-  await expect.poll(() => focusedText(page)).toBe('Show');
+  await expect.poll(() => focusedText(page)).toBe('Run it');
 });
 
 test('a hint can be requested by keyboard', async ({ page, player }) => {
   const { steps } = await player.fetchLesson('partial-failure');
-  const step = steps.findIndex((step) => step.goals?.length && !step.prediction && !step.matching);
+  const step = steps.findIndex((step) => step.goals?.length && !step.prediction);
   await player.openLesson('partial-failure', `?step=${step + 1}`);
   await player.skipToOutcome();
   const hint = plainText(steps[step].goals![0].hints[0]);

@@ -1,11 +1,10 @@
 //! Multiple-choice questions with immediate feedback, and buttons that put a trial run on the stage.
 
 use faultline_course::{Choice, Inline, plain_text};
-use faultline_player::player::{Input, describe_trial};
-use faultline_player::runner::TrialId;
+use faultline_player::player::Input;
 use leptos::ev::MouseEvent;
 
-use super::player::{LessonPlayer, StagedRun};
+use super::player::LessonPlayer;
 use super::prose::{correction, line};
 use crate::session::use_view_mode;
 use crate::ui::widgets::hand_off_focus;
@@ -68,55 +67,43 @@ fn explanation(choice: &Choice) -> View {
 
 /// A button for the run that tests a chosen answer, if there is one. It also explains a right answer.
 #[component]
-pub fn Belief(player: LessonPlayer, choice: Choice, run: TrialId) -> impl IntoView {
+pub fn Belief(player: LessonPlayer, choice: Choice, index: usize) -> impl IntoView {
     let label = if choice.correct { tr!("Run it") } else { tr!("Run my answer") };
     view! {
         {choice.correct.then(|| explanation(&choice))}
-        {choice.belief.is_some().then(|| view! { <TrialButton player trial=run label/> })}
+        {choice.belief.is_some().then(|| view! { <TrialButton player index label/> })}
     }
 }
 
 /// A button that puts a trial on the stage. It is then replaced by the result and a back button.
 #[component]
-pub fn TrialButton(
-    player: LessonPlayer,
-    trial: TrialId,
-    #[prop(into)] label: String,
-    /// The accessible name, if the label alone doesn't identify the run.
-    #[prop(optional)]
-    name: Option<String>,
-) -> impl IntoView {
+fn TrialButton(player: LessonPlayer, index: usize, label: &'static str) -> impl IntoView {
     let mode = use_view_mode();
-    let result = Memo::new(move |_| match player.on_stage() {
-        StagedRun::Tried(current, failure) if current == trial => Some(failure),
-        _ => None,
+    let result = Memo::new(move |_| {
+        player.read(|it| it.trial().map(|trial| (trial.failure.clone(), trial.summary())))
     });
     // Each button replaces the other, so the focus has to be handed over.
-    let keep_focus = |event: &MouseEvent| hand_off_focus(event, ".side, .lesson-card, .lesson-page", ".try");
+    let keep_focus = |event: &MouseEvent| hand_off_focus(event, ".lesson-card, .lesson-page", ".try");
     let show = move |event: MouseEvent| {
         keep_focus(&event);
-        player.send(Input::ShowTrial(trial));
+        player.send(Input::ShowTrial(index));
     };
     let back = move |event: MouseEvent| {
         keep_focus(&event);
         player.send(Input::CloseTrial);
     };
     move || {
-        let Some(failure) = result.get() else {
+        let Some((failure, summary)) = result.get() else {
             return view! {
-                <button type="button" class="btn try" aria-label=name.clone() on:click=show>{label.clone()}</button>
+                <button type="button" class="btn try" on:click=show>{label}</button>
             };
         };
-        let (class, mark) = match (&failure, trial) {
-            (Some(_), _) => ("found", "✕ "),
-            (None, TrialId::Side { .. }) => ("", ""),
-            (None, _) => ("held", "✓ "),
-        };
+        let (class, mark) = if failure.is_some() { ("found", "✕ ") } else { ("held", "✓ ") };
         // The failed assertion contains raw program values, which only the workbench shows.
-        let assertion = failure.clone().filter(|_| mode.shows_details());
+        let assertion = failure.filter(|_| mode.shows_details());
         view! {
             <div class="tried">
-                <p><span class=class>{mark}</span>{describe_trial(trial, failure.is_some())}</p>
+                <p><span class=class>{mark}</span>{summary}</p>
                 {assertion.map(|text| view! { <p class="lesson-quiet">{text}</p> })}
                 <button type="button" class="btn try" on:click=back>{tr!("Back to my run")}</button>
             </div>

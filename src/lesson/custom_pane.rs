@@ -102,10 +102,6 @@ fn carry_over(old: &Lesson, new: &Lesson, mut progress: LessonProgress) -> Lesso
         let question = |step: Option<&faultline_course::Step>| step.map(|step| step.prediction.clone());
         question(old_step(answer.step)) == question(new_step(answer.step))
     });
-    progress.matchings.retain(|answer| {
-        let question = |step: Option<&faultline_course::Step>| step.map(|step| step.matching.clone());
-        question(old_step(answer.step)) == question(new_step(answer.step))
-    });
     progress.quiz.retain(|answer| {
         let index = answer.question as usize;
         old.quiz.get(index) == new.quiz.get(index)

@@ -8,7 +8,7 @@ use faultline_course::{Lesson, LessonPart, Settings};
 use faultline_i18n::tr;
 use faultline_model::Time;
 use faultline_player::player::{Command, Input, Player, PlottedRun, PrimaryAction, RunId, Transport};
-use faultline_player::runner::{LessonRunner, Pairing, Screen, TrialId, prepare_setup};
+use faultline_player::runner::{LessonRunner, Screen, prepare_setup};
 use faultline_scene as scene;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
@@ -37,15 +37,6 @@ chunk! { hands: fn load_adviser() -> fn(LessonPlayer) { crate::lesson::adviser::
 /// A change to the player that isn't an [`Input`], because most pages don't need its code.
 type Steering<'s> = dyn FnMut(&mut Player, &Timeline, Transport) -> Option<Vec<Command>> + 's;
 
-/// The run on the stage, as far as trials are concerned.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum StagedRun {
-    /// The step's own run.
-    Own,
-    /// A trial, with its failed expectation if it has one.
-    Tried(TrialId, Option<String>),
-}
-
 handle! {
     /// A copyable handle to the page's lesson.
     LessonPlayer of PlayerSignals
@@ -67,8 +58,6 @@ pub struct PlayerSignals {
     player: StoredValue<Player>,
     /// Notifies the readers of `player`. It doesn't fire for ticks and events that only move the run along.
     changed: RwSignal<()>,
-    /// The pairs made in the step's matching exercise, before they're submitted.
-    pub pairing: RwSignal<Pairing>,
     /// Whether the final screen shows the quiz instead of the summary.
     pub quiz_open: RwSignal<bool>,
     /// The time at which the visible part of the run starts.
@@ -173,7 +162,6 @@ impl LessonPlayer {
             store,
             player: StoredValue::new(player),
             changed: RwSignal::new(()),
-            pairing: RwSignal::new(Pairing::default()),
             quiz_open: RwSignal::new(false),
             start_time: StoredValue::new(Time::ZERO),
         });
@@ -241,14 +229,6 @@ impl LessonPlayer {
         }
     }
 
-    /// Returns the trial on the stage, if any. Reactive.
-    pub fn on_stage(self) -> StagedRun {
-        self.read(|player| match player.run_id() {
-            Some(RunId::Trial(id)) => StagedRun::Tried(id, player.trial_failure().map(str::to_owned)),
-            _ => StagedRun::Own,
-        })
-    }
-
     /// Returns the runs for the summary map.
     pub fn plotted_runs(self) -> Vec<PlottedRun> {
         self.player.with_value(|player| player.plotted_runs().to_vec())
@@ -292,17 +272,6 @@ impl LessonPlayer {
         if let Some((store, answer)) = self.store.zip(answer) {
             store.update(|progress| progress.schedule_review(slug, &answer, today()));
         }
-    }
-
-    /// Submits the current pairs. Returns `false` if some are missing.
-    pub fn submit_pairing(self) -> bool {
-        self.send(Input::Match(self.pairing.get_untracked()));
-        let (slug, answer) = (&self.lesson().slug, untrack(|| self.with(|it| it.matching_answer().cloned())));
-        let store = self.store.filter(|_| !untrack(|| self.mode.is_presenting()));
-        if let Some((store, answer)) = store.zip(answer.as_ref()) {
-            store.update(|progress| progress.schedule_matching_reviews(slug, answer, today()));
-        }
-        answer.is_some()
     }
 
     /// Makes the move that is attached to a tapped part of the stage. Returns `false` if there is none.

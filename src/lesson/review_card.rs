@@ -1,7 +1,8 @@
 //! Spaced review: a question that the learner missed in another lesson, to answer now or postpone.
 
+use faultline_course::Prediction;
 use faultline_course::find_lesson;
-use faultline_player::{Review, ReviewQuestion};
+use faultline_player::Review;
 
 use super::card::Choices;
 use super::player::LessonPlayer;
@@ -12,7 +13,7 @@ use crate::ui::*;
 #[derive(Clone)]
 enum State {
     Offered,
-    Asked(ReviewQuestion),
+    Asked(Prediction),
     /// The question's lesson failed to load, for this reason.
     Failed(String),
 }
@@ -112,7 +113,7 @@ pub fn review_card(store: ProgressStore, review: Review, host: ReviewHost) -> Vi
 
 /// Renders the question and, once it's answered, the feedback and a link to the step it came from.
 fn question_view(
-    question: ReviewQuestion,
+    question: Prediction,
     chosen: RwSignal<Option<usize>>,
     answer: impl Fn(usize, bool) + 'static,
     link: String,

@@ -14,7 +14,6 @@ use leptos::html::Div;
 
 use self::ballot::{Ballot, Mark, letter};
 use super::goals::Goals;
-use super::matching::Match;
 use super::player::LessonPlayer;
 use super::prose::{blocks, correction, line};
 use super::scroll::begin_reading;
@@ -186,7 +185,7 @@ fn listen(lecture: Lecture) {
 fn step_slide(lecture: Lecture, step: Step) -> View {
     let player = lecture.player;
     let has_question = step.has_prediction();
-    let Step { title, prose, prediction, matching, dial, chart, explanation, goals, .. } = step;
+    let Step { title, prose, prediction, dial, chart, explanation, goals, .. } = step;
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
     let (dial, shows_dial) = (StoredValue::new(dial), Memo::new(move |_| phase.get() >= Phase::Adjust));
     let dial = move || {
@@ -204,7 +203,6 @@ fn step_slide(lecture: Lecture, step: Step) -> View {
         <h1 class="lesson-step-title" tabindex="-1">{title}</h1>
         <div class="lesson-prose intro">{blocks(&prose)}</div>
         {prediction.map(|prediction| question(lecture, prediction))}
-        {matching.map(|matching| view! { <Match player matching phase/> })}
         {dial}
         {chart.map(|chart| mount_chart(player, chart, phase))}
         <Caption player/>

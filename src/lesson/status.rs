@@ -39,17 +39,6 @@ pub fn status(runner: &LessonRunner) -> LessonStatus {
             correct: answer.correct,
         }
     };
-    let paired = progress.matchings.iter().map(|answer| AnswerStatus {
-        step: answer.step + 1,
-        question: lesson
-            .steps
-            .get(answer.step as usize)
-            .and_then(|step| step.matching.as_ref())
-            .map(|matching| plain_text(&matching.question))
-            .unwrap_or_default(),
-        chosen: format!("{} of {} pairs", answer.correct_count(), answer.effects.len()),
-        correct: answer.correct_count() == answer.effects.len(),
-    });
     let goals = lesson.steps.iter().flat_map(|step| &step.goals);
     LessonStatus {
         slug: lesson.slug.clone(),
@@ -59,7 +48,7 @@ pub fn status(runner: &LessonRunner) -> LessonStatus {
         steps: lesson.steps.len() as u32,
         phase: if runner.screen() == Screen::End { "end" } else { runner.phase().as_str() },
         kind: runner.current_step().map_or("", Step::kind),
-        answers: progress.predictions.iter().map(describe).chain(paired).collect(),
+        answers: progress.predictions.iter().map(describe).collect(),
         goals: goals
             .map(|goal| GoalStatus {
                 id: goal.id.clone(),

@@ -3,17 +3,14 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_course::{
-    Block, Chart, Choice, Contrast, Control, Dial, Goal, Matching, Prediction, Step, plain_text,
-};
+use faultline_course::{Block, Chart, Choice, Control, Dial, Goal, Prediction, Step, plain_text};
 use faultline_player::player::{Input, Player, RunId};
-use faultline_player::runner::{LessonRunner, Phase, TrialId};
+use faultline_player::runner::{LessonRunner, Phase};
 
-use super::card::{Belief, TrialButton};
+use super::card::Belief;
 use super::chart::LiveChart;
 use super::goals::{AttemptFeedback, Goals, TaskStatus};
 use super::knobs::Knobs;
-use super::matching::Match;
 use super::panels::Panels;
 use super::player::LessonPlayer;
 use super::playground::PlaygroundPane;
@@ -24,22 +21,16 @@ use crate::ui::widgets::{LazyPane, lazy, reveal};
 use crate::ui::*;
 
 chunk! {
-    panes: fn show_details(player: LessonPlayer, contrast: Option<Contrast>) -> LazyPane {
+    panes: fn show_details(player: LessonPlayer) -> LazyPane {
         Rc::new(move || view! {
-            {contrast.clone().map(|contrast| view! { <ContrastCard player contrast/> })}
             <Knobs player/>
             <Panels player/>
         })
     }
 }
 chunk! {
-    panes: fn show_pairs(player: LessonPlayer, matching: Matching, phase: Memo<Phase>) -> LazyPane {
-        Rc::new(move || view! { <Match player matching=matching.clone() phase/> })
-    }
-}
-chunk! {
     panes: fn show_belief(player: LessonPlayer, choice: Choice, index: usize) -> LazyPane {
-        Rc::new(move || view! { <Belief player choice=choice.clone() run=TrialId::Belief(index)/> })
+        Rc::new(move || view! { <Belief player choice=choice.clone() index/> })
     }
 }
 chunk! {
@@ -62,18 +53,10 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
     let Some(content) = lesson.steps.get(step) else {
         return ().into_view();
     };
-    let Step { title, prose, prediction, matching, dial, chart, explanation, contrast, goals, .. } = content;
-    let (title, prediction, matching, dial) =
-        (title.clone(), prediction.clone(), matching.clone(), dial.clone());
-    let (chart, explanation, contrast, goals) =
-        (chart.clone(), explanation.clone(), contrast.clone(), goals.clone());
+    let Step { title, prose, prediction, dial, chart, explanation, goals, .. } = content.clone();
     let has_question = content.has_prediction() && !content.predicts_moves();
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
     let prediction = prediction.map(|prediction| view! { <Question player prediction/> });
-    let answers_disabled = use_restrictions().disables(Feature::Answers);
-    let matching = matching
-        .filter(|_| !answers_disabled)
-        .map(|matching| lazy(tr!("The question"), move || show_pairs(player, matching.clone(), phase)));
     let dial = StoredValue::new(dial);
     let shows_dial = Memo::new(move |_| phase.get() >= Phase::Adjust);
     let dial = move || {
@@ -90,12 +73,10 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
     let why = view! { <Explanation player explanation/> };
     // The explanation goes below whatever it explains: the answer, or else the goal.
     let (above, below) = if has_question { (Some(why), None) } else { (None, Some(why)) };
-    let contrast = StoredValue::new(contrast);
     view! {
         <h1 class="lesson-step-title" tabindex="-1">{title}</h1>
-        <div class="lesson-prose">{blocks(prose)}</div>
+        <div class="lesson-prose">{blocks(&prose)}</div>
         {prediction}
-        {matching}
         {dial}
         {chart}
         <Caption player/>
@@ -104,7 +85,7 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
         {below}
         <FollowUp player/>
         <Show when=move || mode.shows_details()>
-            {lazy(tr!("The details"), move || show_details(player, contrast.get_value()))}
+            {lazy(tr!("The details"), move || show_details(player))}
         </Show>
     }
 }
@@ -374,27 +355,5 @@ pub fn ChoiceFeedback(player: LessonPlayer, index: usize) -> impl IntoView {
     move || match feedback.get()? {
         (feedback, true) => Some(view! { <p class="lesson-said">{line(&feedback)}</p> }),
         (feedback, false) => Some(correction(&feedback)),
-    }
-}
-
-/// The failing run and the fixed one. Both open at the event where they diverge.
-#[component]
-fn ContrastCard(player: LessonPlayer, contrast: Contrast) -> impl IntoView {
-    let side = |fixed: bool, label: String| {
-        let (class, mark) = if fixed { ("held", "✓ ") } else { ("found", "✕ ") };
-        let name = tr!("Show the run: {label}");
-        view! {
-            <div class="side">
-                <span class="side-name"><span class=class aria-hidden="true">{mark}</span>{label}</span>
-                <TrialButton player trial=TrialId::Side { fixed } label=tr!("Show") name/>
-            </div>
-        }
-    };
-    view! {
-        <div class="lesson-card contrast">
-            <h2 tabindex="-1">{line(&contrast.about)}</h2>
-            {side(false, contrast.failing.label)}
-            {side(true, contrast.fixed.label)}
-        </div>
     }
 }

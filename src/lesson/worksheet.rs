@@ -4,7 +4,7 @@
 //! Until this code has loaded, `scripts/worksheet.js` prints a copy that the build rendered with it.
 
 use faultline_chunk::chunk;
-use faultline_course::{Dial, Lesson, LessonPart, Matching, Settings, Step};
+use faultline_course::{Dial, Lesson, LessonPart, Settings, Step};
 use faultline_player::player::still_staging;
 use faultline_player::runner;
 use faultline_player::runner::PreparedRun;
@@ -112,7 +112,7 @@ fn sheet(lesson: &Lesson) -> View {
 
 /// Renders a step's text and questions.
 fn question_section(index: usize, step: &Step) -> View {
-    let Step { prediction, matching, dial, goals, .. } = step;
+    let Step { prediction, dial, goals, .. } = step;
     let answer_line = |prompt: &'static str| view! { <p class="paper-line">{prompt}</p> };
     let prediction_question = prediction.as_ref().map(|prediction| {
         let options = prediction.options.iter().map(|option| line(&option.text));
@@ -136,7 +136,6 @@ fn question_section(index: usize, step: &Step) -> View {
             {blocks(&step.prose)}
             <div class="paper-picture" id=picture_id(index, false)></div>
             {prediction_question}
-            {matching.as_ref().map(pairs)}
             {dial_question}
             {goal_questions.collect_view()}
             {open_question.map(|question| view! { <p class="question">{question}</p>{answer_line("")} })}
@@ -150,25 +149,11 @@ fn choices(question: View, options: impl Iterator<Item = View>) -> View {
     view! { <p class="question">{question}</p><ul class="paper-choices">{options}</ul> }
 }
 
-/// Renders a matching exercise as two columns, to be connected with lines.
-fn pairs(matching: &Matching) -> View {
-    let effects = matching.effect_order();
-    let row = |(pair, effect): (&faultline_course::Pair, usize)| {
-        let effect = matching.pairs.get(effect).map(|pair| line(&pair.effect));
-        view! { <li><span>{line(&pair.cause)}</span><span>{effect}</span></li> }
-    };
-    let rows = matching.pairs.iter().zip(effects).map(row).collect_view();
-    view! { <p class="question">{line(&matching.question)}</p><ul class="paper-pairs">{rows}</ul> }
-}
-
 /// Renders a step's entry in the answer key.
 fn answer_section(lesson: &Lesson, index: usize, step: &Step) -> View {
     let correct =
         step.prediction.iter().flat_map(|prediction| &prediction.options).filter(|option| option.correct);
     let correct = correct.map(|option| view! { <p><b>{line(&option.text)}</b></p> }).collect_view();
-    let pairs = step.matching.iter().flat_map(|matching| &matching.pairs);
-    let pairs =
-        pairs.map(|pair| view! { <p>{line(&pair.cause)}" → "<b>{line(&pair.effect)}</b></p> }).collect_view();
     let dial_answer =
         step.dial.as_ref().map(|dial| view! { <p><b>{dial_solutions(lesson, index, dial)}</b></p> });
     let order = step.order.map(|order| match order.linearizable {
@@ -183,7 +168,7 @@ fn answer_section(lesson: &Lesson, index: usize, step: &Step) -> View {
             <div class="paper-picture" id=picture_id(index, true)></div>
             <div>
                 <h2>{format!("{}. {}", index + 1, step.title)}</h2>
-                {correct}{pairs}{dial_answer}{order}{hints}
+                {correct}{dial_answer}{order}{hints}
                 {blocks(&step.explanation)}
             </div>
         </section>

@@ -15,7 +15,6 @@ mod front_matter;
 mod locate;
 mod lower;
 mod markdown;
-mod matching;
 mod presentation;
 mod resolve;
 mod rules;

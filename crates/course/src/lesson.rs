@@ -5,7 +5,6 @@
 
 mod chart;
 mod goal;
-mod matching;
 mod outcome;
 mod panel;
 mod puzzle;
@@ -23,7 +22,6 @@ pub use chart::{Chart, ExtraSeries, Statistic, XAxis};
 pub use faultline_scene::{Arrangement, ArrangementError, Casting, NodePosition, Region};
 pub use faultline_sim::Verb;
 pub use goal::{Goal, Mistake};
-pub use matching::{MAX_PAIR_WORDS, MAX_PAIRS, MIN_PAIRS, Matching, Pair};
 pub use outcome::OutcomeRule;
 pub use panel::{CodeLine, Panel};
 pub use puzzle::{Puzzle, PuzzleEntry, Variant};
@@ -200,9 +198,6 @@ pub struct Step {
     /// A question to answer before the run starts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prediction: Option<Prediction>,
-    /// A matching exercise. Mutually exclusive with `prediction`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub matching: Option<Matching>,
     /// A constant playback speed in virtual time per second, with messages drawn as dots. If `None`, playback
     /// is paced so that each event can be followed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -241,9 +236,6 @@ pub struct Step {
     /// The explanation of the outcome, at most [`MAX_WORDS`] words.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub explanation: Vec<Block>,
-    /// A failing run and a fixed run that the learner can compare in the details.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub contrast: Option<Contrast>,
     /// The conditions that the learner has to bring about.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goals: Vec<Goal>,
@@ -262,27 +254,6 @@ pub struct Stage {
     /// end of `before`.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub script: String,
-}
-
-/// Two runs that show the same scenario without and with a fix.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Contrast {
-    /// One sentence describing the difference.
-    pub about: Vec<Inline>,
-    /// The run that fails, as asserted by its final `expect`. Both sides use the step's settings but skip
-    /// `before`.
-    pub failing: ContrastSide,
-    /// The run that succeeds, as asserted by its final `expect`.
-    pub fixed: ContrastSide,
-}
-
-/// One side of a contrast.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ContrastSide {
-    /// A short label, such as "votedFor in memory".
-    pub label: String,
-    /// The run.
-    pub trial: Trial,
 }
 
 /// A part of a lesson, for downloading only the code that it needs.
@@ -425,9 +396,9 @@ impl Lesson {
 }
 
 impl Step {
-    /// Returns `true` if the step has a prediction or a matching exercise.
+    /// Returns `true` if the step has a prediction.
     pub fn has_prediction(&self) -> bool {
-        self.prediction.is_some() || self.matching.is_some()
+        self.prediction.is_some()
     }
 
     /// Returns `true` if the step has a script for the learner to watch.
@@ -435,13 +406,10 @@ impl Step {
         self.stage.as_ref().is_some_and(|stage| !stage.script.trim().is_empty())
     }
 
-    /// Returns the runs of the step's answers, pairs and contrast.
+    /// Returns the runs of the step's answers.
     fn trials(&self) -> impl Iterator<Item = &Trial> {
         let options = self.prediction.iter().flat_map(|prediction| &prediction.options);
-        let sides =
-            self.contrast.iter().flat_map(|contrast| [&contrast.failing.trial, &contrast.fixed.trial]);
-        let pair_runs = self.matching.iter().flat_map(|matching| &matching.pairs).map(|pair| &pair.run);
-        options.filter_map(|option| option.belief.as_ref()).chain(pair_runs).chain(sides)
+        options.filter_map(|option| option.belief.as_ref())
     }
 }
 

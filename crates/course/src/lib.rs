@@ -28,10 +28,10 @@ pub use compiler::{
 pub use faultline_scene::figure_chunk;
 pub use labels::Labels;
 pub use lesson::{
-    Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine, Contrast, ContrastSide,
+    Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine,  
     Control, DefinedTerm, Dial, DialFeedback, ExperimentSummary, ExtraSeries, FaultMove, Goal, LabeledValue,
-    Lesson, LessonPart, MAX_PAIR_WORDS, MAX_PAIRS, MAX_STEPS, MAX_WORDS, MIN_PAIRS, Matching, Mistake,
-    NodePosition, Note, NoteAnchor, OrderingTask, OutcomeRule, Pair, Panel, Playground, Postmortem,
+    Lesson, LessonPart,   MAX_STEPS, MAX_WORDS,   Mistake,
+    NodePosition, Note, NoteAnchor, OrderingTask, OutcomeRule,  Panel, Playground, Postmortem,
     Prediction, Provenance, Puzzle, PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Recap,
     Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings, Source, Stage, Statistic, Step,
     StepPane, TimerHandle, Trial, Variant, Verb, XAxis,

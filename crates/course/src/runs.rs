@@ -6,7 +6,7 @@ use faultline_catalog::{self as catalog, ScenarioError};
 use faultline_sim::script::ScriptFailure;
 use faultline_sim::{Scenario, Script, Timeline};
 
-use crate::lesson::{Choice, Dial, Lesson, Matching, Settings, Stage};
+use crate::lesson::{Choice, Dial, Lesson, Settings, Stage};
 use crate::prose::plain_text;
 
 pub struct LessonRun<'l> {
@@ -29,8 +29,6 @@ pub enum RunKind<'l> {
     CorrectAnswer,
     /// A wrong answer, which must fail.
     WrongAnswer,
-    /// A side of a contrast.
-    ContrastSide,
     /// The script that reaches a playground's goal.
     Solution(&'l crate::lesson::Goal),
     /// A script that misses a playground's goal.
@@ -72,17 +70,6 @@ fn add_step_runs<'l>(lesson: &'l Lesson, index: usize, runs: &mut Vec<LessonRun<
     for (repair, _) in step.repairs().iter().flat_map(|repairs| &repairs.options) {
         push("a repair", RunKind::Interactive, settings.with(repair), vec![]);
     }
-    if let Some(contrast) = &step.contrast {
-        for side in [&contrast.failing, &contrast.fixed] {
-            let label = format!("contrast “{}”", side.label);
-            push(
-                &label,
-                RunKind::ContrastSide,
-                settings.with(&side.trial.settings),
-                vec![&side.trial.script],
-            );
-        }
-    }
     for goal in step.goals.iter().filter(|_| step.playground.is_some()) {
         let scripts = |script: &'l str| before.into_iter().chain([script]).collect::<Vec<_>>();
         let goal_label = |suffix: &str| format!("goal {}, {suffix}", goal.id);
@@ -99,9 +86,6 @@ fn add_step_runs<'l>(lesson: &'l Lesson, index: usize, runs: &mut Vec<LessonRun<
     if let Some(prediction) = &step.prediction {
         add_answer_runs(&name, Some(index), &prediction.options, &settings, before, runs);
     }
-    if let Some(matching) = &step.matching {
-        add_matching_runs(&name, index, matching, runs);
-    }
     if let Some(dial) = step.dial.as_ref().filter(|dial| dial.repairs.is_none()) {
         add_dial_runs(lesson, &name, index, dial, runs);
     }
@@ -116,25 +100,6 @@ fn add_dial_runs(lesson: &Lesson, name: &str, step: usize, dial: &Dial, runs: &m
         let scripts = vec![Cow::from(before.to_owned()), Cow::from(scene.script.clone())];
         let name = format!("{name}, dial at “{}”", value.label);
         runs.push(LessonRun { name, step: Some(step), kind: RunKind::Stage, settings, scripts });
-    }
-}
-
-/// Adds one run for each combination of cause and effect. Only the matching ones should pass.
-fn add_matching_runs<'l>(name: &str, step: usize, matching: &'l Matching, runs: &mut Vec<LessonRun<'l>>) {
-    for (cause, cause_pair) in matching.pairs.iter().enumerate() {
-        for (effect, effect_pair) in matching.pairs.iter().enumerate() {
-            runs.push(LessonRun {
-                name: format!(
-                    "{name}, “{}” causes “{}”",
-                    plain_text(&cause_pair.cause),
-                    plain_text(&effect_pair.effect)
-                ),
-                step: Some(step),
-                kind: if cause == effect { RunKind::CorrectAnswer } else { RunKind::WrongAnswer },
-                settings: cause_pair.run.settings.clone(),
-                scripts: vec![Cow::from(&cause_pair.run.script), Cow::from(&effect_pair.expectations)],
-            });
-        }
     }
 }
 

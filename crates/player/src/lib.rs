@@ -12,7 +12,5 @@ pub mod runner;
 pub mod sandbox;
 pub mod task;
 
-pub use progress::{
-    GoalCost, LessonProgress, MatchingAnswer, PROGRESS_VERSION, PredictionAnswer, Progress, QuizAnswer,
-};
-pub use review::{REVIEW_INTERVAL_DAYS, Review, ReviewQuestion};
+pub use progress::{GoalCost, LessonProgress, PROGRESS_VERSION, PredictionAnswer, Progress, QuizAnswer};
+pub use review::{REVIEW_INTERVAL_DAYS, Review};

@@ -46,7 +46,7 @@ pub use self::staging::still_staging;
 pub use self::verdict::describe_trial;
 use crate::GoalCost;
 use crate::pacing::Advance;
-use crate::runner::{LessonRunner, Pairing, Phase, Screen, TrialId};
+use crate::runner::{LessonRunner, Phase, Screen};
 use crate::task::{Advice, Inquiry};
 
 /// Something that the learner did, or that happened to the run on the stage.

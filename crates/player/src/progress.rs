@@ -43,8 +43,6 @@ pub struct LessonProgress {
     pub reached: u32,
     /// The answers to predictions, at most one per step.
     pub predictions: Vec<PredictionAnswer>,
-    /// The answers to matching exercises, at most one per step.
-    pub matchings: Vec<MatchingAnswer>,
     /// The lowest cost of each completed goal, by goal ID.
     pub goals: SortedMap<String, GoalCost>,
     /// The moves that last won each open task, one per line, by goal ID. A repair replays them.
@@ -78,27 +76,6 @@ pub struct PredictionAnswer {
     /// Whether the answer was correct.
     #[serde(rename = "right")]
     pub correct: bool,
-}
-
-/// An answer to a matching exercise.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MatchingAnswer {
-    /// The index of the step.
-    pub step: u32,
-    /// The index of the effect chosen for each cause.
-    pub effects: Vec<u32>,
-}
-
-impl MatchingAnswer {
-    /// Returns `true` if `cause` was paired correctly.
-    pub fn is_correct(&self, cause: usize) -> bool {
-        self.effects.get(cause).is_some_and(|&effect| effect as usize == cause)
-    }
-
-    /// Returns the number of correct pairs.
-    pub fn correct_count(&self) -> usize {
-        (0..self.effects.len()).filter(|&cause| self.is_correct(cause)).count()
-    }
 }
 
 /// The cost of reaching a goal.
@@ -137,15 +114,7 @@ impl Default for Progress {
 impl LessonProgress {
     /// Returns `true` if the learner has made any progress.
     pub fn is_started(&self) -> bool {
-        self.reached > 0 || !self.goals.is_empty() || self.prediction_score().1 > 0
-    }
-
-    /// Returns the number of correct predictions and the total. Each pair of a matching counts as one.
-    pub fn prediction_score(&self) -> (usize, usize) {
-        let correct = self.predictions.iter().filter(|answer| answer.correct).count();
-        let pair_count: usize = self.matchings.iter().map(|answer| answer.effects.len()).sum();
-        let correct_pairs: usize = self.matchings.iter().map(MatchingAnswer::correct_count).sum();
-        (correct + correct_pairs, self.predictions.len() + pair_count)
+        self.reached > 0 || !self.goals.is_empty() || !self.predictions.is_empty()
     }
 
     /// Applies a tab's change from `base` to `new`. If another tab has changed this record since, both keep their
@@ -164,7 +133,6 @@ impl LessonProgress {
             (self.step, self.reached) = (other.step, other.reached);
         }
         add_missing(&mut self.predictions, &other.predictions, |answer| answer.step);
-        add_missing(&mut self.matchings, &other.matchings, |answer| answer.step);
         add_missing(&mut self.quiz, &other.quiz, |answer| answer.question);
         for (goal, cost) in other.goals.iter() {
             let best = self.goals.entry(goal.clone()).or_insert(*cost);

@@ -5,10 +5,10 @@
 //! then once more in a later chapter or after a week. Two correct answers retire it. Each lesson offers at
 //! most one review, which the learner can skip. The home page offers all that are due, once a day.
 
-use faultline_course::{Choice, Inline, Lesson, find_lesson, plain_text};
+use faultline_course::{Lesson, Prediction, find_lesson};
 use serde::{Deserialize, Serialize};
 
-use crate::{MatchingAnswer, PredictionAnswer, Progress};
+use crate::{PredictionAnswer, Progress};
 
 /// The number of days after a wrong answer at which its second review is due, regardless of chapter.
 pub const REVIEW_INTERVAL_DAYS: u32 = 7;
@@ -23,10 +23,7 @@ pub struct Review {
     pub lesson: String,
     /// The index of the step.
     pub step: u32,
-    /// For a matching exercise, the index of the cause that was paired incorrectly.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cause: Option<u32>,
-    /// The index of the chosen option or effect.
+    /// The index of the chosen option.
     pub chosen: u32,
     /// The date of the wrong answer, in days since the Unix epoch.
     pub day: u32,
@@ -40,14 +37,6 @@ pub struct Review {
     pub offered_in: Vec<String>,
 }
 
-/// The question presented for a review.
-#[derive(Clone, Debug, PartialEq)]
-pub struct ReviewQuestion {
-    pub question: Vec<Inline>,
-    /// The answers, in the same order as in the lesson.
-    pub options: Vec<Choice>,
-}
-
 impl Review {
     /// Returns the name that replaces a lesson's slug when a review is offered on the home page.
     pub fn daily_occasion(day: u32) -> String {
@@ -55,7 +44,7 @@ impl Review {
     }
 
     fn is_same_question(&self, other: &Review) -> bool {
-        (&self.lesson, self.step, self.cause) == (&other.lesson, other.step, other.cause)
+        (&self.lesson, self.step) == (&other.lesson, other.step)
     }
 
     /// Returns `true` if the review should be offered in `lesson` on `day`.
@@ -70,44 +59,10 @@ impl Review {
             || day >= self.day.saturating_add(REVIEW_INTERVAL_DAYS)
     }
 
-    /// Builds the review question, or returns `None` if the lesson has changed and no longer contains it.
-    pub fn question(&self, lesson: &Lesson) -> Option<ReviewQuestion> {
-        let step = lesson.steps.get(self.step as usize)?;
-        let chosen = self.chosen as usize;
-        let (question, options) = match (self.cause, &step.prediction, &step.matching) {
-            (None, Some(prediction), _) => (prediction.question.clone(), prediction.options.clone()),
-            (Some(cause), _, Some(matching)) => {
-                let pair = matching.pairs.get(cause as usize)?;
-                let mut effects = matching.effect_order();
-                let asked = [cause as usize, chosen];
-                let distractor = effects.iter().copied().find(|other| !asked.contains(other));
-                effects.retain(|effect| asked.contains(effect) || Some(*effect) == distractor);
-                let option = |effect: usize| {
-                    let text = matching.pairs.get(effect)?.effect.clone();
-                    let correct = effect == cause as usize;
-                    Some(Choice { text, correct, feedback: pair.feedback.clone(), belief: None, node: None })
-                };
-                let mut question = pair.cause.clone();
-                question.push(Inline::Text(". ".to_owned()));
-                question.extend(matching.question.iter().cloned());
-                (question, effects.into_iter().map(option).collect::<Option<Vec<_>>>()?)
-            }
-            _ => return None,
-        };
-        if options.iter().all(|option| !option.correct) || self.chosen_text(lesson).is_none() {
-            return None;
-        }
-        Some(ReviewQuestion { question, options })
-    }
-
-    /// Returns the text of the original wrong answer, or `None` if it no longer exists.
-    pub fn chosen_text(&self, lesson: &Lesson) -> Option<String> {
-        let step = lesson.steps.get(self.step as usize)?;
-        let chosen = self.chosen as usize;
-        match self.cause {
-            None => Some(plain_text(&step.prediction.as_ref()?.options.get(chosen)?.text)),
-            Some(_) => Some(plain_text(&step.matching.as_ref()?.pairs.get(chosen)?.effect)),
-        }
+    /// Returns the question, or `None` if the lesson has changed and no longer contains it.
+    pub fn question(&self, lesson: &Lesson) -> Option<Prediction> {
+        let prediction = lesson.steps.get(self.step as usize)?.prediction.clone()?;
+        ((self.chosen as usize) < prediction.options.len()).then_some(prediction)
     }
 }
 
@@ -115,29 +70,15 @@ impl Progress {
     /// Schedules a review if `answer` is wrong.
     pub fn schedule_review(&mut self, lesson: &str, answer: &PredictionAnswer, day: u32) {
         if !answer.correct {
-            self.add_review(lesson, answer.step, None, answer.option, day);
+            self.insert_review(Review {
+                lesson: lesson.to_owned(),
+                step: answer.step,
+                chosen: answer.option,
+                day,
+                first_correct_in: None,
+                offered_in: vec![],
+            });
         }
-    }
-
-    /// Schedules a review for each wrong pair in `answer`.
-    pub fn schedule_matching_reviews(&mut self, lesson: &str, answer: &MatchingAnswer, day: u32) {
-        let wrong = (0..answer.effects.len()).filter(|&cause| !answer.is_correct(cause));
-        for cause in wrong {
-            self.add_review(lesson, answer.step, Some(cause as u32), answer.effects[cause], day);
-        }
-    }
-
-    fn add_review(&mut self, lesson: &str, step: u32, cause: Option<u32>, chosen: u32, day: u32) {
-        let lesson = lesson.to_owned();
-        self.insert_review(Review {
-            lesson,
-            step,
-            cause,
-            chosen,
-            day,
-            first_correct_in: None,
-            offered_in: vec![],
-        });
     }
 
     pub(crate) fn insert_review(&mut self, review: Review) {

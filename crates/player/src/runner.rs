@@ -7,17 +7,15 @@
 //! makes demonstrations effective (Crouch et al. 2004; Miller et al. 2013).
 
 mod link;
-mod matching;
 mod prepare;
 mod watch;
 
 use std::sync::Arc;
 
 use faultline_course::{Goal, Lesson, Puzzle, Step};
-pub use matching::Pairing;
 pub use prepare::{
-    PreparedRun, TrialId, TrialResult, common_prefix_len, dry_run, find_outcome, prepare_dial, prepare_scene,
-    prepare_setup, prepare_step, run_trial,
+    PreparedRun, TrialResult, dry_run, find_outcome, prepare_dial, prepare_scene, prepare_setup,
+    prepare_step, run_trial,
 };
 pub use watch::{WatchReport, Watcher};
 
@@ -84,7 +82,6 @@ impl LessonRunner {
             let prediction = lesson.steps.get(answer.step as usize).and_then(|step| step.prediction.as_ref());
             prediction.is_some_and(|prediction| (answer.option as usize) < prediction.options.len())
         });
-        progress.matchings.retain(|answer| matching::is_valid(&lesson, answer));
         for answers in std::iter::once(&mut progress.quiz).chain(&mut progress.quiz_retry) {
             answers.retain(|answer| {
                 let question = lesson.quiz.get(answer.question as usize);
@@ -178,7 +175,7 @@ impl LessonRunner {
     }
 
     fn is_answered(&self) -> bool {
-        self.prediction_answer().is_some() || self.matching_answer().is_some()
+        self.prediction_answer().is_some()
     }
 
     /// Records an answer to the current step's prediction. Only the first answer counts. Returns the recorded
@@ -315,16 +312,10 @@ impl LessonRunner {
             self.lesson.steps.iter().filter(|step| step.has_prediction()).count() + self.lesson.quiz.len();
         let correct = self.progress.predictions.iter().filter(|answer| answer.correct).count()
             + self.progress.quiz.iter().filter(|answer| answer.correct).count();
-        let correct_matchings = self
-            .progress
-            .matchings
-            .iter()
-            .filter(|answer| answer.correct_count() == answer.effects.len())
-            .count();
         let required =
             || self.lesson.steps.iter().filter(|step| !step.has_dares()).flat_map(|step| &step.goals);
         let met = required().filter(|goal| self.progress.goals.contains_key(&goal.id)).count();
-        (correct + correct_matchings + met) as f64 / (question_count + required().count()).max(1) as f64
+        (correct + met) as f64 / (question_count + required().count()).max(1) as f64
     }
 
     /// Moves to the next screen.

@@ -249,15 +249,6 @@ fn step_html(step: &Step) -> String {
         }
         html.push_str("</ul>\n");
     }
-    if let Some(matching) = &step.matching {
-        let _ = write!(html, "<p><strong>Match:</strong> {}</p>\n<ul>\n", inlines_html(&matching.question));
-        let causes = matching.pairs.iter().map(|pair| &pair.cause);
-        let effects = matching.effect_order().into_iter().map(|index| &matching.pairs[index].effect);
-        for side in causes.chain(effects) {
-            let _ = writeln!(html, "<li>{}</li>", inlines_html(side));
-        }
-        html.push_str("</ul>\n");
-    }
     for goal in &step.goals {
         let _ = writeln!(html, "<p><strong>Goal:</strong> {}</p>", inlines_html(&goal.text));
     }

@@ -69,9 +69,6 @@ fn check_result(
         (RunKind::Stage, result) => {
             report.record(LessonCheck::StepsAreReversible, subject, check_completed(result))
         }
-        (RunKind::ContrastSide, result) => {
-            report.record(LessonCheck::FixesHold, subject, check_completed(result))
-        }
         (RunKind::Solution(goal), result) => {
             let reached = check_completed(result).and_then(|_| check_solved(goal, timeline, from));
             report.record(LessonCheck::GoalsCanBeReached, subject, reached);
@@ -84,9 +81,9 @@ fn check_result(
     }
 }
 
-/// Checks that the script of an answer or of a contrast side ends with an `expect`.
+/// Checks that the script of an answer ends with an `expect`.
 fn check_ends_with_expect(run: &LessonRun<'_>) -> Result<(), String> {
-    if !matches!(run.kind, RunKind::CorrectAnswer | RunKind::WrongAnswer | RunKind::ContrastSide) {
+    if !matches!(run.kind, RunKind::CorrectAnswer | RunKind::WrongAnswer) {
         return Ok(());
     }
     let script = run.scripts.last().map_or("", |script| script.as_ref());

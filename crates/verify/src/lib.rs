@@ -40,7 +40,7 @@ pub enum LessonCheck {
     /// Each goal is unmet initially and after the wrong path, and the solution meets it. A task's search
     /// is exhaustive.
     GoalsCanBeReached,
-    /// Each repair has the outcome that it claims, and both sides of each contrast meet their expectations.
+    /// Each repair has the outcome that it claims.
     FixesHold,
     /// Each step loads, reaches its outcome, and has the same digest after rewinding and replaying.
     StepsAreReversible,

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use faultline_course::glossary::Entry;
 use faultline_course::{
-    Goal, Inline, Lesson, MAX_PAIR_WORDS, MAX_STEPS, MAX_WORDS, Provenance, QUIZ_LENGTH, QuestionKind, Step,
-    plain_text, word_count,
+    Goal, Inline, Lesson, MAX_STEPS, MAX_WORDS, Provenance, QUIZ_LENGTH, QuestionKind, Step, plain_text,
+    word_count,
 };
 
 use super::{LessonCheck, Report};
@@ -42,14 +42,6 @@ pub(super) fn check_sizes(lesson: &Lesson, report: &mut Report) {
                 &subject,
                 Err("every answer to a prediction needs a `belief` run".to_owned()),
             );
-        }
-    }
-    for pair in
-        lesson.steps.iter().filter_map(|step| step.matching.as_ref()).flat_map(|matching| &matching.pairs)
-    {
-        for side in [&pair.cause, &pair.effect] {
-            let subject = format!("“{}”", plain_text(side));
-            report.record(check, &subject, check_limit("words", count_words(side), MAX_PAIR_WORDS));
         }
     }
     if lesson.has_summary() {

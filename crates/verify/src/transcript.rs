@@ -8,7 +8,7 @@ mod print;
 use std::sync::Arc;
 
 use faultline_course::runs::PrepareError;
-use faultline_course::{Block, Choice, Dial, Goal, Inline, Lesson, Matching, Prediction, Step, plain_text};
+use faultline_course::{Block, Choice, Dial, Goal, Inline, Lesson, Prediction, Step, plain_text};
 use faultline_model::Drawing;
 use faultline_player::player::{Path, Rehearsal, RehearsedRun, rehearse};
 use faultline_scene::Casting;
@@ -221,7 +221,6 @@ impl<'l> Transcriber<'l> {
         }
         self.add_blocks(LineKind::Prose, &step.prose);
         step.prediction.iter().for_each(|prediction| self.add_prediction(prediction));
-        step.matching.iter().for_each(|matching| self.add_matching(matching));
         self.add_text(LineKind::Caption, &step.caption);
         self.add_run("The run", Path::Main);
         step.dial.iter().for_each(|dial| self.add_dial(dial));
@@ -290,16 +289,6 @@ impl<'l> Transcriber<'l> {
         self.elapsed_ms += DECISION_MS;
         self.add_inlines(LineKind::Question, &prediction.question);
         prediction.options.iter().for_each(|choice| self.add_choice(choice));
-    }
-
-    fn add_matching(&mut self, matching: &Matching) {
-        self.add_inlines(LineKind::Question, &matching.question);
-        for pair in &matching.pairs {
-            self.elapsed_ms += DECISION_MS;
-            self.add_inlines(LineKind::Right, &pair.cause);
-            self.add_inlines(LineKind::Right, &pair.effect);
-            self.add_inlines(LineKind::Feedback, &pair.feedback);
-        }
     }
 
     fn add_dial(&mut self, dial: &Dial) {

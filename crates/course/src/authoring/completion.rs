@@ -69,11 +69,8 @@ impl Names<'_> {
         block: &str,
         YamlPosition { path, slot, typed }: &YamlPosition<'a>,
     ) -> Candidates<'a> {
-        let is_script = match path[..] {
-            [.., "script" | "solution" | "wrong" | "by"] | ["before"] => block != "until",
-            [.., "shows"] => block == "match",
-            _ => false,
-        };
+        let is_script =
+            block != "until" && matches!(path[..], [.., "script" | "solution" | "wrong" | "by"] | ["before"]);
         if is_script && *slot == Slot::Value {
             return self.in_script(typed);
         }

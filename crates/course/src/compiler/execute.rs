@@ -78,17 +78,12 @@ impl Draft {
     }
 }
 
-/// Executes the runs behind the answers and contrasts of a step, or with `None`, of the quiz. An unmet `expect`
+/// Executes the runs behind the answers of a step, or with `None`, of the quiz. An unmet `expect`
 /// is their purpose, so it's no failure.
 fn failing_trials(lesson: &Lesson, step: Option<usize>) -> Vec<PrepareError> {
     let mut failures = vec![];
     for run in runs::all(lesson).into_iter().filter(|run| run.step == step) {
-        let is_trial = match run.kind {
-            RunKind::CorrectAnswer | RunKind::ContrastSide => true,
-            // The wrong answers of a matching only recombine the scripts of the correct ones.
-            RunKind::WrongAnswer => run.step.is_none_or(|step| lesson.steps[step].matching.is_none()),
-            _ => false,
-        };
+        let is_trial = matches!(run.kind, RunKind::CorrectAnswer | RunKind::WrongAnswer);
         let execute = || {
             let mut timeline = new_timeline(lesson.scenario(&run.settings))?;
             run.scripts.iter().try_for_each(|script| run_script(&mut timeline, script))

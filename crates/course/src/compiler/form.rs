@@ -235,33 +235,6 @@ pub(super) struct PredictForm {
     pub needs_all: bool,
 }
 
-/// The `match` block: an alternative to `predict` in which the learner pairs causes with effects.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub(super) struct MatchForm {
-    /// The question.
-    pub question: SpannedText,
-    /// Three to eight pairs.
-    pub pairs: Vec<PairForm>,
-}
-
-/// A cause and its effect.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub(super) struct PairForm {
-    /// The cause.
-    pub cause: SpannedText,
-    /// The effect.
-    pub effect: SpannedText,
-    /// The explanation displayed after the learner answers.
-    pub feedback: SpannedText,
-    /// A run that demonstrates the cause, starting from the lesson's settings.
-    pub run: TrialForm,
-    /// The effect as `expect` lines. All must pass after this pair's run, and at least one must fail after
-    /// every other pair's run.
-    pub shows: SpannedText,
-}
-
 /// A multiple-choice answer.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -277,28 +250,6 @@ pub(super) struct ChoiceForm {
     pub belief: Option<TrialForm>,
     /// The machine that gives this answer to a prediction when it's tapped.
     pub node: Option<SpannedText>,
-}
-
-/// The `contrast` block: a failing run next to a fixed one.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub(super) struct ContrastForm {
-    /// A description of the difference.
-    pub about: SpannedText,
-    /// The run that fails.
-    pub failing: SideForm,
-    /// The run with the fix applied.
-    pub fixed: SideForm,
-}
-
-/// One side of a contrast.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub(super) struct SideForm {
-    /// The label of this side.
-    pub label: String,
-    /// The run for this side.
-    pub trial: TrialForm,
 }
 
 /// The `goal` block: a condition that the learner has to bring about.
@@ -433,7 +384,6 @@ pub fn schema() -> serde_json::Value {
         "front": FrontMatter,
         "stage": StageForm,
         "predict": PredictForm,
-        "match": MatchForm,
         "until": UntilForm,
         "notes": NotesForm,
         "again": FollowUpForm,
@@ -447,7 +397,6 @@ pub fn schema() -> serde_json::Value {
         "playground": PlaygroundForm,
         "summary": SummaryForm,
         "postmortem": PostmortemForm,
-        "contrast": ContrastForm,
         "goal": GoalForm,
         "quiz": QuizForm,
         "source": SourceForm,

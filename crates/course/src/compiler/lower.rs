@@ -11,15 +11,14 @@ use serde::de::DeserializeOwned;
 
 use super::error::{CompileResult, Diagnostic};
 use super::form::{
-    ChartForm, ChoiceForm, ContrastForm, DialForm, FollowUpForm, GoalForm, LabelsForm, MistakeForm, NoteForm,
-    OrderedMap, PredictForm, QuizForm, SideForm, SourceForm, SpannedText, TrialForm, VariantForm,
-    VariantsForm,
+    ChartForm, ChoiceForm, DialForm, FollowUpForm, GoalForm, LabelsForm, MistakeForm, NoteForm, OrderedMap,
+    PredictForm, QuizForm, SourceForm, SpannedText, TrialForm, VariantForm, VariantsForm,
 };
 use super::resolve::{Name, Reference};
 use super::{locate, markdown, yaml};
 use crate::Labels;
 use crate::lesson::{
-    Casting, Chart, Choice, Contrast, ContrastSide, Dial, DialFeedback, ExperimentSummary, ExtraSeries, Goal,
+    Casting, Chart, Choice,   Dial, DialFeedback, ExperimentSummary, ExtraSeries, Goal,
     LabeledValue, Mistake, Note, NoteAnchor, Prediction, Question, ScriptedRun, Settings, Source, Step,
     Trial, Variant,
 };
@@ -425,11 +424,6 @@ impl BlockContext<'_> {
             x_axis: form.across,
             names: form.names,
         })
-    }
-
-    pub fn contrast(&self, form: ContrastForm) -> Contrast {
-        let side = |side: SideForm| ContrastSide { label: side.label, trial: self.trial(side.trial) };
-        Contrast { about: self.inlines(&form.about), failing: side(form.failing), fixed: side(form.fixed) }
     }
 
     pub fn goal(&self, form: GoalForm) -> Goal {

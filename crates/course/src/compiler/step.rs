@@ -9,9 +9,9 @@ use super::markdown;
 use super::resolve::Name;
 use crate::lesson::{Casting, OrderingTask, Settings, Stage, Step};
 
-const BLOCK_NAMES: &str = "stage, before, script, predict, match, until, notes, outcome, again, dial, order, \
+const BLOCK_NAMES: &str = "stage, before, script, predict, until, notes, outcome, again, dial, order, \
                            task, repair, playground, \
-                           chart, map, explain, contrast, goal (in a step), summary, quiz, source, variants";
+                           chart, map, explain, goal (in a step), summary, quiz, source, variants";
 
 /// Returns `true` if `name` is one of the format's blocks.
 pub(super) fn is_block(name: &str) -> bool {
@@ -35,17 +35,6 @@ impl Fence<'_> {
         }
         Ok(())
     }
-
-    /// Fails if the step would have both a `predict` and a `match` block.
-    fn reject_second_prediction(&self, has_prediction: bool) -> CompileResult<()> {
-        if has_prediction {
-            return Diagnostic::err(
-                self.span.clone(),
-                "a step can have either `predict` or `match`, but not both",
-            );
-        }
-        Ok(())
-    }
 }
 
 /// Compiles a fenced block and adds it to `step`.
@@ -55,13 +44,7 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
         "stage" | "before" | "script" => return add_run_block(step, fence, context),
         "predict" => {
             fence.reject_duplicate(step.prediction.is_some())?;
-            fence.reject_second_prediction(step.matching.is_some())?;
             step.prediction = Some(context.prediction(context.parse()?));
-        }
-        "match" => {
-            fence.reject_duplicate(step.matching.is_some())?;
-            fence.reject_second_prediction(step.prediction.is_some())?;
-            step.matching = Some(context.matching(context.parse()?)?);
         }
         "until" => {
             fence.reject_duplicate(step.until.is_some())?;
@@ -112,10 +95,6 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
         "explain" => {
             fence.reject_duplicate(!step.explanation.is_empty())?;
             step.explanation = markdown::parse_blocks(context.text, context.range.clone())?;
-        }
-        "contrast" => {
-            fence.reject_duplicate(step.contrast.is_some())?;
-            step.contrast = Some(context.contrast(context.parse()?));
         }
         "goal" => step.goals.push(context.goal(context.parse()?)),
         "summary" | "quiz" | "source" => {

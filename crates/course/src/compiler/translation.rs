@@ -381,14 +381,6 @@ impl<'t> Translator<'t> {
             self.inlines(&mut prediction.question);
             self.choices(&mut prediction.options);
         }
-        if let Some(matching) = &mut step.matching {
-            self.inlines(&mut matching.question);
-            for pair in &mut matching.pairs {
-                self.inlines(&mut pair.cause);
-                self.inlines(&mut pair.effect);
-                self.inlines(&mut pair.feedback);
-            }
-        }
         self.notes(&mut step.notes);
         for rule in &mut step.outcome {
             self.template(&mut rule.number);
@@ -419,11 +411,6 @@ impl<'t> Translator<'t> {
             self.inlines(&mut goal.explanation);
         }
         self.blocks(&mut step.explanation);
-        if let Some(contrast) = &mut step.contrast {
-            self.inlines(&mut contrast.about);
-            self.text(&mut contrast.failing.label);
-            self.text(&mut contrast.fixed.label);
-        }
     }
 
     fn rules(&mut self, rules: &mut Rules) {

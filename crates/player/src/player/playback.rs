@@ -73,7 +73,7 @@ impl Playback {
         pacing: Pacing,
     ) -> Playback {
         let goals = step.map_or(&[][..], |step| &step.goals);
-        let mut watcher = Watcher::new(None, &notes, goals, timeline);
+        let mut watcher = Watcher::new(&notes, goals, timeline);
         if step.is_some_and(|step| step.playground.is_some()) {
             watcher.limit_replay(MAX_REPLAYED_DARE_EVENTS);
         }

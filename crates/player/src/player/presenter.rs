@@ -15,7 +15,7 @@ use super::playback::Playback;
 use super::runs::{move_keys, prepare_attempt};
 use super::{Command, Input, Move, Player, PrimaryAction, RunId, Transport, Visit};
 use crate::LessonProgress;
-use crate::runner::{LessonRunner, Pairing, Phase, Screen, find_outcome};
+use crate::runner::{LessonRunner, Phase, Screen, find_outcome};
 
 /// One screen of a presentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -11,7 +11,7 @@ use super::playback::Playback;
 use super::runs::move_keys;
 use super::{Command, Input, Move, Player, Transport};
 use crate::LessonProgress;
-use crate::runner::{LessonRunner, Pairing, Phase};
+use crate::runner::{LessonRunner, Phase};
 
 /// The maximum number of ticks in one stretch of playback. Only a run that never ends needs more.
 const MAX_TICKS: u32 = 200_000;

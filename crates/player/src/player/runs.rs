@@ -15,8 +15,7 @@ use super::verdict::describe_trial;
 use super::{Command, Player, RunId};
 use crate::pacing::{Pacing, PlaybackMode};
 use crate::runner::{
-    Phase, PreparedRun, Screen, TrialId, common_prefix_len, prepare_dial, prepare_scene, prepare_setup,
-    prepare_step, run_trial,
+    Phase, PreparedRun, Screen, prepare_dial, prepare_scene, prepare_setup, prepare_step, run_trial,
 };
 
 /// The target for the screen time from the learner's answer or tap to its outcome, including the notes.

@@ -154,8 +154,7 @@ impl Player {
             1_025..=16_384 => 512,
             _ => 8_192,
         };
-        let mut watcher =
-            (stride == 1 && !notes.is_empty()).then(|| Watcher::new(None, notes, &[], timeline));
+        let mut watcher = (stride == 1 && !notes.is_empty()).then(|| Watcher::new(notes, &[], timeline));
         loop {
             let active = watcher.as_ref().map_or(&[][..], Watcher::active_notes);
             let overlay = Overlay {

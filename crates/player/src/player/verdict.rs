@@ -4,7 +4,6 @@ use faultline_course::{Block, Prediction, plain_text};
 use faultline_i18n::tr;
 
 use super::{Command, Player};
-use crate::runner::TrialId;
 
 impl Player {
     /// Announces the verdict on the run that just ended.

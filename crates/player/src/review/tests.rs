@@ -29,9 +29,6 @@ fn schedules_each_wrong_answer_once() {
     progress.schedule_review(FIRST_LESSON, &wrong(0), 1);
     progress.schedule_review(FIRST_LESSON, &wrong(0), 2);
     assert_eq!(progress.reviews.len(), 1);
-    let pairs = MatchingAnswer { step: 6, effects: vec![0, 2, 1, 3] };
-    progress.schedule_matching_reviews("eight-fallacies", &pairs, 1);
-    assert_eq!(progress.reviews.len(), 3, "one review per wrong pair");
 }
 
 #[test]
@@ -100,44 +97,10 @@ fn review_question_keeps_the_order_of_the_lesson() {
     let question = review.question(&with_prediction).unwrap();
     let original = &with_prediction.steps[0].prediction.as_ref().unwrap().options;
     assert_eq!(question.options, *original);
-    assert_eq!(review.chosen_text(&with_prediction).unwrap(), plain_text(&original[1].text));
     assert!(review.question(&lesson(FIRST_LESSON)).is_some(), "its first step has a prediction, too");
 
-    let pair = |index: u8| {
-        let line = |role: &str| vec![Inline::Text(format!("{role} {}", index * 3 % 8))];
-        let (run, expectations) = Default::default();
-        faultline_course::Pair {
-            cause: line("cause"),
-            effect: line("effect"),
-            feedback: vec![],
-            run,
-            expectations,
-        }
-    };
-    let matching = faultline_course::Matching { question: vec![], pairs: (0..8).map(pair).collect() };
-    let mut with_matching = with_prediction.clone();
-    with_matching.steps = vec![faultline_course::Step {
-        matching: Some(matching.clone()),
-        ..faultline_course::Step::default()
-    }];
-    let review = Review { cause: Some(2), chosen: 5, step: 0, first_correct_in: None, ..review };
-    let question = review.question(&with_matching).unwrap();
-    let correct: Vec<_> = question.options.iter().filter(|option| option.correct).collect();
-    assert_eq!((question.options.len(), correct.len()), (3, 1));
-    assert_eq!(correct[0].text, matching.pairs[2].effect);
-    assert!(question.options.iter().any(|option| option.text == matching.pairs[5].effect));
-    let position = |cause: u32| {
-        let review = Review { cause: Some(cause), chosen: (cause + 1) % 8, ..review.clone() };
-        review.question(&with_matching).unwrap().options.iter().position(|option| option.correct)
-    };
-    assert!((0..3).all(|expected| (0..8).any(|cause| position(cause) == Some(expected))));
-    for stale in [
-        Review { step: 99, ..review.clone() },
-        Review { cause: Some(99), ..review.clone() },
-        Review { chosen: 99, ..review.clone() },
-        Review { cause: None, ..review.clone() },
-    ] {
-        assert_eq!(stale.question(&with_matching), None, "{stale:?}");
+    for stale in [Review { step: 99, ..review.clone() }, Review { chosen: 99, ..review.clone() }] {
+        assert_eq!(stale.question(&with_prediction), None, "{stale:?}");
     }
 }
 

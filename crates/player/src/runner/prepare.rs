@@ -1,7 +1,7 @@
 //! Executes a lesson's scripts to prepare its runs for display.
 
 use faultline_course::runs::{PrepareError, new_timeline, run_script};
-use faultline_course::{Lesson, Note, ScriptedRun, Settings, Stage, Trial};
+use faultline_course::{Lesson, Note, ScriptedRun, Settings, Stage};
 use faultline_i18n::tr;
 use faultline_sim::script::FailureReason;
 use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Scenario, Script, Timeline};
@@ -109,7 +109,7 @@ pub fn dry_run(lesson: &Lesson, step: usize) -> Vec<PrepareError> {
     let overrides = Settings::default();
     let main_runs = [prepare_step(lesson, step, &overrides), prepare_setup(lesson, step, &overrides)];
     let watch = |PreparedRun { mut timeline, notes, .. }| {
-        let mut watcher = Watcher::new(None, &notes, &lesson.steps[step].goals, &timeline);
+        let mut watcher = Watcher::new(&notes, &lesson.steps[step].goals, &timeline);
         while timeline.cursor() < timeline.len() && timeline.step().is_some() {
             watcher.observe(&timeline);
         }
@@ -135,45 +135,15 @@ pub fn find_outcome(timeline: &mut Timeline, until: &Predicate, end: u32) -> u32
     }
 }
 
-/// Identifies one of a lesson's trials.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TrialId {
-    /// The run for an answer to the step's prediction.
-    Belief(usize),
-    /// The run for a cause in the step's matching, checked against an effect: `(cause, effect)`.
-    Pair(usize, usize),
-    /// One side of the step's contrast.
-    Side {
-        /// Whether this is the fixed side.
-        fixed: bool,
-    },
-}
-
-/// Executes a trial, or returns `None` if it doesn't exist. An answer's run continues from the setup script,
-/// whereas the sides of a contrast start from scratch.
-pub fn run_trial(lesson: &Lesson, step: usize, id: TrialId) -> Option<Result<TrialResult, PrepareError>> {
-    let current_step = lesson.steps.get(step);
-    let stage = || lesson.stage_at(step).map(|(_, stage)| stage);
-    let execute = |trial: &Trial, base: &Settings, before: Option<&str>| {
-        let scripts: Vec<&str> = before.into_iter().chain([trial.script.as_str()]).collect();
-        run_scripts(lesson.scenario(&base.with(&trial.settings)), &scripts)
-    };
-    match id {
-        TrialId::Belief(option) => {
-            let belief = current_step?.prediction.as_ref()?.options.get(option)?.belief.as_ref()?;
-            Some(execute(belief, &lesson.settings_at(step), stage().map(|stage| stage.before.as_str())))
-        }
-        TrialId::Pair(cause, effect) => {
-            let pairs = &current_step?.matching.as_ref()?.pairs;
-            let (run, expectations) = (&pairs.get(cause)?.run, &pairs.get(effect)?.expectations);
-            Some(run_scripts(lesson.scenario(&run.settings), &[&run.script, expectations]))
-        }
-        TrialId::Side { fixed } => {
-            let contrast = current_step?.contrast.as_ref()?;
-            let side = if fixed { &contrast.fixed } else { &contrast.failing };
-            Some(execute(&side.trial, &lesson.settings_at(step), None))
-        }
-    }
+/// Executes the run that tests an answer to the step's prediction, after the step's setup. Returns `None` if the answer
+/// has none.
+pub fn run_trial(lesson: &Lesson, step: usize, option: usize) -> Option<Result<TrialResult, PrepareError>> {
+    let belief = lesson.steps.get(step)?.prediction.as_ref()?.options.get(option)?.belief.as_ref()?;
+    let setup = lesson.stage_at(step).map_or("", |(_, stage)| &stage.before);
+    Some(run_scripts(
+        lesson.scenario(&lesson.settings_at(step).with(&belief.settings)),
+        &[setup, &belief.script],
+    ))
 }
 
 fn run_scripts(scenario: Scenario, scripts: &[&str]) -> Result<TrialResult, PrepareError> {
@@ -191,9 +161,4 @@ fn run_scripts(scenario: Scenario, scripts: &[&str]) -> Result<TrialResult, Prep
         }
     }
     Ok(TrialResult { timeline, failure: None })
-}
-
-/// Returns the number of events that two runs share before they diverge.
-pub fn common_prefix_len(left: &Timeline, right: &Timeline) -> u32 {
-    left.events().iter().zip(right.events().iter()).take_while(|(a, b)| a == b).count() as u32
 }

@@ -1,5 +1,5 @@
 use faultline_course::{
-    Arrangement, Choice, Contrast, ContrastSide, Dial, Goal, Inline, LabeledValue, Labels, Mistake, Note,
+    Arrangement, Choice,   Dial, Goal, Inline, LabeledValue, Labels, Mistake, Note,
     NoteAnchor, Prediction, Question, QuestionKind, ScriptedRun, Setting, Settings, Stage, Trial,
 };
 use faultline_sim::{CountRange, Predicate};
@@ -8,7 +8,6 @@ use proptest::prelude::*;
 use super::*;
 
 mod links;
-mod matching;
 mod scenes;
 mod trials;
 mod watcher;

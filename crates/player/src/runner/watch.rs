@@ -1,4 +1,4 @@
-//! Monitors a run for its outcome, notes, goals and common mistakes.
+//! Monitors a run for its notes, goals and common mistakes.
 //!
 //! Predicates can describe sequences of events, so they have to see every event in order. After a seek or a
 //! switch to another branch, the watcher replays the run from the start of the attempt, or as much as
@@ -40,8 +40,6 @@ impl Trigger {
 /// The triggers that fired at an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchReport {
-    /// Whether the run just reached its outcome.
-    pub outcome: bool,
     /// The indexes of the notes to display.
     pub notes: Vec<usize>,
     /// The ID and cost of each goal that was just met.
@@ -53,7 +51,6 @@ pub struct WatchReport {
 /// A monitor for one run.
 #[derive(Clone, Debug)]
 pub struct Watcher {
-    outcome: Option<Trigger>,
     notes: Vec<(NoteAnchor, Trigger)>,
     /// The indexes of the notes that have fired and still hold, oldest first, at most one per anchor.
     active_notes: Vec<usize>,
@@ -73,13 +70,12 @@ pub struct Watcher {
 
 impl Watcher {
     /// Starts watching an attempt at the timeline's cursor.
-    pub fn new(until: Option<&Predicate>, notes: &[Note], goals: &[Goal], timeline: &Timeline) -> Watcher {
+    pub fn new(notes: &[Note], goals: &[Goal], timeline: &Timeline) -> Watcher {
         let mistakes = goals.iter().enumerate().flat_map(|(goal_index, goal)| {
             let mistakes = goal.mistakes.iter().enumerate();
             mistakes.map(move |(index, mistake)| (goal_index, index, Trigger::new(&mistake.when)))
         });
         let mut watcher = Watcher {
-            outcome: until.map(Trigger::new),
             notes: notes.iter().map(|note| (note.anchor.clone(), Trigger::new(&note.when))).collect(),
             active_notes: vec![],
             tracked: vec![],
@@ -155,7 +151,6 @@ impl Watcher {
         }
         self.save_position(timeline);
         let mut report = self.evaluate(timeline.world(), timeline);
-        report.outcome |= skipped.outcome;
         report.goals.splice(0..0, skipped.goals);
         report.mistakes.splice(0..0, skipped.mistakes);
         report
@@ -169,7 +164,6 @@ impl Watcher {
     fn evaluate(&mut self, world: &dyn AnyWorld, timeline: &Timeline) -> WatchReport {
         let counts = ActionCounts::at_cursor(timeline);
         let moment = Moment::new(world, &counts);
-        let outcome = self.outcome.as_mut().is_some_and(|outcome| outcome.observe(&moment));
         let notes = self.notes.iter_mut().enumerate();
         let notes: Vec<usize> =
             notes.filter_map(|(index, (_, note))| note.observe(&moment).then_some(index)).collect();
@@ -189,7 +183,7 @@ impl Watcher {
         let goals: Vec<String> = met.collect();
         // Computing the cost scans the whole attempt, so do it only for goals that were just met.
         let goals = goals.into_iter().map(|id| (id, self.cost(timeline))).collect();
-        WatchReport { outcome, notes, goals, mistakes }
+        WatchReport { notes, goals, mistakes }
     }
 
     fn reset(&mut self) {
@@ -200,7 +194,7 @@ impl Watcher {
         let notes = self.notes.iter_mut().map(|(_, note)| note);
         let mistakes = self.mistakes.iter_mut().map(|(.., trigger)| trigger);
         let goals = self.goals.iter_mut().map(|(_, goal)| goal);
-        self.outcome.iter_mut().chain(notes).chain(mistakes).chain(goals).for_each(Trigger::reset);
+        notes.chain(mistakes).chain(goals).for_each(Trigger::reset);
     }
 
     /// Replays the attempt up to the event before the cursor. Reports what fired after position `reported`,
@@ -214,7 +208,6 @@ impl Watcher {
         loop {
             let report = self.evaluate(replayed.world(), &replayed);
             if replayed.cursor() > reported {
-                skipped.outcome |= report.outcome;
                 skipped.goals.extend(report.goals);
                 skipped.mistakes.extend(report.mistakes);
             }

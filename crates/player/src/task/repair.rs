@@ -36,7 +36,7 @@ struct Attempt<'l> {
 impl<'l> Attempt<'l> {
     fn new(lesson: &'l Lesson, step: usize) -> Result<Attempt<'l>, PrepareError> {
         let timeline = prepare_setup(lesson, step, &Settings::default())?.timeline;
-        let watcher = Watcher::new(None, &[], &lesson.steps[step].goals, &timeline);
+        let watcher = Watcher::new(&[], &lesson.steps[step].goals, &timeline);
         Ok(Attempt { lesson, step, start: timeline.cursor(), timeline, watcher, made: vec![], is_won: false })
     }
 

@@ -227,11 +227,6 @@ fn example_open_task_passes_checks() {
 }
 
 #[test]
-fn example_matching_passes_checks() {
-    assert!(check_example_step("", "```match", "” causes “") >= 9);
-}
-
-#[test]
 fn guide_documents_every_field_and_block() {
     for (block, schema) in schema().as_object().expect("blocks by name") {
         assert!(GUIDE.contains(&format!("`{block}`")) || block == "front", "block {block}");

@@ -187,11 +187,6 @@ fn errors_have_location_and_suggestion() {
             "a.md:17:1:",
             "two to four",
         ),
-        (
-            "## One\n\n```match\nquestion: Q\npairs:\n  - { cause: A, effect: B, feedback: F, run: { script: run 1s }, shows: expect quiet }\n```\n",
-            "a.md:17:1:",
-            "3 to 8 pairs, found 1",
-        ),
         ("## One\n\ntext\n\n## Quiz\n\nmore\n", "a.md:19:1:", "`quiz` blocks"),
         ("## Quiz\n", "a.md:13:1:", "the order is"),
         ("## One\n\n```script\nrun 5s\n```\n\n```script\nrun 5s\n```\n", "a.md:19:1:", "one `script` block"),
@@ -201,40 +196,6 @@ fn errors_have_location_and_suggestion() {
         assert!(error.starts_with(location), "{body:?}: expected location {location}, got {error:?}");
         assert!(error.contains(expected), "{body:?}: expected {expected:?} in {error:?}");
     }
-}
-
-#[test]
-fn validates_match_blocks() {
-    let match_block = |effect: &str, shows: &str| {
-        let pair = |n: usize, effect: &str, shows: &str| {
-            format!(
-                "  - cause: C{n}\n    effect: {effect}\n    feedback: F\n    run: {{ script: run 1s }}\n    shows: {shows}\n"
-            )
-        };
-        let pairs = pair(1, "E1", "expect quiet") + &pair(2, "E2", "expect quiet") + &pair(3, effect, shows);
-        format!("## One\n\n```match\nquestion: Q\npairs:\n{pairs}```\n")
-    };
-    compile("a.md", &file(&match_block("E3", "expect quiet"))).unwrap();
-    for (effect, shows, location, expected) in [
-        ("E2", "expect quiet", "a.md:29:13:", "must be distinct"),
-        ("C1", "expect quiet", "a.md:29:13:", "twice"),
-        ("E3", "run 1s", "a.md:32:12:", "can only contain `expect` lines"),
-        ("E3", "at 1s expect quiet", "a.md:32:12:", "can only contain `expect` lines"),
-        ("E3", "expct quiet", "a.md:32:12:", "in this script"),
-        ("<b>x</b>", "expect quiet", "a.md:29:13:", "HTML"),
-    ] {
-        let error = error(&match_block(effect, shows));
-        assert!(error.starts_with(location), "{error:?} should begin with {location}");
-        assert!(error.contains(expected), "{error:?} should contain {expected:?}");
-    }
-    let predict = "```predict\nquestion: Q\noptions:\n  - { text: A, right: true, feedback: F }\n  - { text: B, feedback: F }\n```\n";
-    let both = match_block("E3", "expect quiet") + predict;
-    assert!(error(&both).contains("either `predict` or `match`"), "{}", error(&both));
-    let both = format!(
-        "## One\n\n{predict}\n{}",
-        match_block("E3", "expect quiet").trim_start_matches("## One\n\n")
-    );
-    assert!(error(&both).contains("either `predict` or `match`"), "{}", error(&both));
 }
 
 #[test]
@@ -383,8 +344,8 @@ fn schema_covers_every_block() {
     let schema = schema();
     let blocks: Vec<&String> = schema.as_object().unwrap().keys().collect();
     for block in [
-        "front", "stage", "predict", "match", "until", "notes", "again", "dial", "contrast", "goal", "quiz",
-        "source", "outcome", "task", "summary",
+        "front", "stage", "predict", "until", "notes", "again", "dial", "goal", "quiz", "source", "outcome",
+        "task", "summary",
     ] {
         assert!(blocks.iter().any(|name| *name == block), "{block}");
     }

@@ -83,7 +83,7 @@ fn failures_reproduce_and_fixes_work() {
             let pacing = Pacing::new(PlaybackMode::Single, &timeline, Some(outcome), &incident.labels_at(0));
             let ms = pacing.duration_ms(&timeline, outcome);
             assert!((2_000.0..=MAX_RUN_MS).contains(&ms), "{context}: plays for {ms} ms");
-            let mut watcher = Watcher::new(None, &run.notes, &[], &timeline);
+            let mut watcher = Watcher::new(&run.notes, &[], &timeline);
             while timeline.cursor() < timeline.len() && timeline.step().is_some() {
                 watcher.observe(&timeline).notes.iter().for_each(|&note| note_fired[note] = true);
             }

@@ -180,20 +180,6 @@ fn a_repair_must_have_the_outcome_that_it_declares() {
     assert!(report.failures().any(|finding| finding.check == LessonCheck::FixesHold), "{report}");
 }
 
-/// The checks fail if a wrong pair holds or a correct pair doesn't.
-#[test]
-fn checks_every_cause_effect_combination() {
-    let failed_pairs = |cause: usize, expectations: &str| {
-        let mut lesson = crate::authoring::example_step("", "```match");
-        let matching = lesson.steps[0].matching.as_mut().expect("a matching");
-        expectations.clone_into(&mut matching.pairs[cause].expectations);
-        let report = Checker::new(lesson).only_step(0).finish();
-        report.failures().filter(|finding| finding.subject.contains("” causes “")).count()
-    };
-    assert_eq!(failed_pairs(0, "expect time >= 1s"), 2, "the other two causes have this effect too");
-    assert_eq!(failed_pairs(1, "expect 3 leader"), 1, "no cause has this effect");
-}
-
 /// Returns the first goal.
 fn goal(lesson: &mut Lesson) -> &mut faultline_course::Goal {
     lesson.steps.iter_mut().flat_map(|step| &mut step.goals).next().expect("a goal")

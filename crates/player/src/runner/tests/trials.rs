@@ -1,31 +1,22 @@
-//! Tests for the runs behind answers and contrasts.
+//! Tests for the runs behind answers.
 
 use faultline_course::runs::PrepareError;
 
 use super::*;
 
 #[test]
-fn trials_report_failures_and_divergence() {
+fn trials_report_failures() {
     let trial = |script: &str| Trial { settings: Settings::default(), script: script.to_owned() };
     let mut lesson = lesson();
     let question = lesson.steps[0].prediction.as_mut().unwrap();
     question.options[0].belief = Some(trial("run until leader\nexpect 2 leader"));
     question.options[1].belief = Some(trial("run until leader\nexpect 1 leader"));
-    let side = |label: &str, script| ContrastSide { label: label.to_owned(), trial: trial(script) };
-    lesson.steps[0].contrast = Some(Contrast {
-        about: vec![],
-        failing: side("crash", "run 3 events\ncrash S1\nrun 50ms"),
-        fixed: side("none", "run until leader"),
-    });
     let play = |id| run_trial(&lesson, 0, id).unwrap().unwrap();
-    assert_eq!(play(TrialId::Belief(1)).failure, None);
-    assert!(play(TrialId::Belief(0)).failure.is_some_and(|message| message.starts_with("Expected: ")));
-    let (crashed, healthy) = (play(TrialId::Side { fixed: false }), play(TrialId::Side { fixed: true }));
-    assert_eq!(common_prefix_len(&crashed.timeline, &healthy.timeline), 3);
-    assert!(run_trial(&lesson, 0, TrialId::Belief(7)).is_none());
-    assert!(run_trial(&lesson, 1, TrialId::Side { fixed: true }).is_none());
+    assert_eq!(play(1).failure, None);
+    assert!(play(0).failure.is_some_and(|message| message.starts_with("Expected: ")));
+    assert!(run_trial(&lesson, 0, 7).is_none());
     lesson.steps[0].prediction.as_mut().unwrap().options[0].belief = Some(trial("launch S1"));
-    assert!(run_trial(&lesson, 0, TrialId::Belief(0)).unwrap().is_err(), "the script is invalid");
+    assert!(run_trial(&lesson, 0, 0).unwrap().is_err(), "the script is invalid");
 }
 
 #[test]
@@ -34,7 +25,7 @@ fn belief_continues_from_setup_script() {
     lesson.steps[0].stage = Some(Stage { before: "crash S1".to_owned(), ..Stage::default() });
     let belief = Trial { settings: Settings::default(), script: "expect S1.status = down".to_owned() };
     lesson.steps[0].prediction.as_mut().unwrap().options[0].belief = Some(belief);
-    assert_eq!(run_trial(&lesson, 0, TrialId::Belief(0)).unwrap().unwrap().failure, None);
+    assert_eq!(run_trial(&lesson, 0, 0).unwrap().unwrap().failure, None);
 }
 
 #[test]

@@ -8,7 +8,7 @@ fn watch_step(step: usize) -> (Timeline, Watcher) {
     let lesson = lesson();
     let timeline = prepare_step(&lesson, step, &Settings::default()).unwrap().timeline;
     let lesson_step = &lesson.steps[step];
-    let watcher = Watcher::new(lesson_step.until.as_ref(), &lesson_step.notes, &lesson_step.goals, &timeline);
+    let watcher = Watcher::new(&lesson_step.notes, &lesson_step.goals, &timeline);
     (timeline, watcher)
 }
 
@@ -36,17 +36,15 @@ fn goals_within(watcher: &mut Watcher, timeline: &mut Timeline, events: u32) -> 
 }
 
 #[test]
-fn outcome_and_notes_fire_once() {
+fn notes_fire_once() {
     let outcome = prepare_step(&lesson(), 0, &Settings::default()).unwrap().outcome;
     let (mut timeline, mut watcher) = watch_step(0);
-    let (mut outcomes, mut notes) = (vec![], vec![]);
+    let mut notes = vec![];
     while timeline.cursor() < timeline.len() {
         timeline.step();
         let report = watcher.observe(&timeline);
-        outcomes.extend(report.outcome.then(|| timeline.cursor()));
         notes.extend(report.notes.iter().map(|&note| (note, timeline.cursor())));
     }
-    assert_eq!(outcomes, [outcome.unwrap()]);
     assert_eq!(notes, [(0, outcome.unwrap())]);
 }
 
@@ -55,7 +53,7 @@ fn initially_true_conditions_do_not_fire_after_rewind() {
     let lesson = lesson();
     let timeline = &mut prepare_step(&lesson, 1, &Settings::default()).unwrap().timeline;
     let notes = [note(leaders(1), "It leads.")];
-    let mut watcher = Watcher::new(Some(&leaders(1)), &notes, &lesson.steps[1].goals, timeline);
+    let mut watcher = Watcher::new(&notes, &lesson.steps[1].goals, timeline);
     let start = timeline.cursor();
     for _ in 0..5 {
         timeline.step();
@@ -88,12 +86,13 @@ fn triggers_fire_again_on_new_branch() {
         timeline.step();
         watcher.observe(&timeline);
     }
+    let has_leader = |run: &Timeline| run.world().view().nodes.iter().any(|node| node.role == "leader");
     // Rewind and crash S1, so that a different server is elected.
     timeline.seek(0);
     timeline.fork();
     crash(&mut timeline, "S1");
     let mut report = watcher.observe(&timeline);
-    while !report.outcome {
+    while !has_leader(&timeline) {
         assert!(report.notes.is_empty());
         timeline.step().unwrap();
         report = watcher.observe(&timeline);
