@@ -1,6 +1,6 @@
 //! The lesson pane: a step's text, its question or task, and the main button.
 //!
-//! The lesson's logic is in [`faultline_player::player`], and the run is in the session. This module connects
+//! The lesson's logic is in [`faultline_player`], and the run is in the session. This module connects
 //! the two and renders the text.
 //!
 //! The logic has no timers or I/O. [`LessonPlayer`] feeds it the learner's actions, elapsed screen time and
@@ -38,7 +38,7 @@ pub use assigned::{AssignedPane, ReviewPane};
 pub use custom_pane::{CustomLessonPane, LessonSource};
 use faultline_catalog as catalog;
 use faultline_course::{Lesson, LessonPart, find_lesson};
-use faultline_player::player::Input;
+use faultline_player::Navigation;
 use faultline_player::runner::{LessonRunner, Phase, Screen};
 pub use incidents::IncidentPane;
 pub use place::Place;
@@ -124,7 +124,7 @@ pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<Screen>
             if let Some(notice) = language_notice(player) {
                 notify(Severity::Info, notice);
             }
-            player.send(Input::Demonstrate);
+            player.send(Navigation::Demonstrate);
         }
         None => {}
     });

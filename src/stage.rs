@@ -26,7 +26,7 @@ mod viewport;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_player::player::Input;
+use faultline_player::Touch;
 use faultline_scene::Gesture;
 use faultline_sim::Narration;
 use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
@@ -125,7 +125,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             handles::activate(stage, &handle);
         } else if event.target() == event.current_target() && !stage.scene.get_untracked().handles.is_empty()
         {
-            controller.send(Input::Explain(None));
+            controller.send(Touch::Explain(None));
         }
     };
     let on_keydown = move |event: KeyboardEvent| {

@@ -1,5 +1,5 @@
 // Presentation mode and slide decks. That the two keys get through every lesson is tested natively, in
-// crates/player/src/player/tests/remote.rs.
+// crates/player/src/tests/remote.rs.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';

@@ -2,7 +2,7 @@
 
 use faultline_catalog as catalog;
 use faultline_model::{SortedMap, Time};
-use faultline_player::player::Input;
+use faultline_player::{Input, Navigation};
 use faultline_sim::{Run, Scenario, Timeline, TreeJson};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
@@ -177,7 +177,7 @@ async fn load(page: Page, argument: &JsValue) -> ApiResult {
         page.editor.load(scenario).map_err(to_message)?;
     }
     // The run is no longer the one that a lesson's question is about.
-    page.controller.send(Input::Adopt(untrack(|| page.lesson.screen())));
+    page.controller.send(Navigation::Adopt(untrack(|| page.lesson.screen())));
     untrack(|| to_js(&*page.view()))
 }
 

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use faultline_course::Lesson;
-use faultline_player::player::{Input, Player};
 use faultline_player::task::Adviser;
+use faultline_player::{Input, Player};
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
 
@@ -45,7 +45,7 @@ pub fn advise(player: LessonPlayer) {
             tick.set(());
         }
     }));
-    let open = Memo::new(move |_| player.read(|it| Player::inquiry(it).filter(|_| it.advice().is_none())));
+    let open = Memo::new(move |_| player.read(Player::inquiry));
     let now_ms = || window().performance().map_or(0.0, |performance| performance.now());
     let search = move || {
         is_scheduled.try_update_value(|it| *it = false)?;

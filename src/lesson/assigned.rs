@@ -1,7 +1,8 @@
 //! The panes for a single puzzle that has been assigned as homework: the student's and the teacher's.
 
 use faultline_course::Lesson;
-use faultline_player::player::{Input, Player};
+use faultline_player::AttemptInput;
+use faultline_player::activity::TaskState;
 use faultline_player::runner::{LessonRunner, Screen};
 
 use super::footer::Footer;
@@ -26,10 +27,14 @@ pub fn AssignedPane(
     // Having solved the puzzle in the campaign doesn't count here, nor the other way around.
     let player = LessonPlayer::resume(ProgressStore::provide_separate(None), lesson, None);
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
-    let winning_length = Memo::new(move |_| player.read(Player::winning_length));
+    let winning_length = Memo::new(move |_| player.read(|it| Some(it.task()?.win()?.length)));
     effect(move |_| {
         if winning_length.get().is_some() {
-            on_solved(untrack(|| player.read(|it| it.moves_made().map(str::to_owned).collect())));
+            on_solved(untrack(|| {
+                player.read(|it| {
+                    it.task().into_iter().flat_map(TaskState::moves_made).map(str::to_owned).collect()
+                })
+            }));
         }
     });
     effect(move |_| {
@@ -66,6 +71,6 @@ pub fn ReviewPane(
         <p class="question" lang=language>{line(&step.goals[0].text)}</p>
     };
     let store = ProgressStore::provide_separate(None);
-    LessonPlayer::begin(store, lesson, Some(Screen::Step(0))).send(Input::Replay(moves));
+    LessonPlayer::begin(store, lesson, Some(Screen::Step(0))).send(AttemptInput::Replay(moves));
     view! { <section class="lesson" aria-label=tr!("Lesson")><div class="lesson-page">{task}{result}</div></section> }
 }

@@ -1,7 +1,7 @@
 //! Multiple-choice questions with immediate feedback, and buttons that put a trial run on the stage.
 
 use faultline_course::{Choice, Inline, plain_text};
-use faultline_player::player::Input;
+use faultline_player::QuestionInput;
 use leptos::ev::MouseEvent;
 
 use super::player::LessonPlayer;
@@ -86,11 +86,11 @@ fn TrialButton(player: LessonPlayer, index: usize, label: &'static str) -> impl 
     let keep_focus = |event: &MouseEvent| hand_off_focus(event, ".lesson-card, .lesson-page", ".try");
     let show = move |event: MouseEvent| {
         keep_focus(&event);
-        player.send(Input::ShowTrial(index));
+        player.send(QuestionInput::ShowTrial(index));
     };
     let back = move |event: MouseEvent| {
         keep_focus(&event);
-        player.send(Input::CloseTrial);
+        player.send(QuestionInput::CloseTrial);
     };
     move || {
         let Some((failure, summary)) = result.get() else {

@@ -4,7 +4,7 @@ mod figure;
 
 use faultline_course::{Chart, Statistic, XAxis};
 use faultline_model::format;
-use faultline_player::player::Player;
+use faultline_player::activity::DialState;
 use faultline_sim::Timeline;
 
 use super::player::LessonPlayer;
@@ -152,7 +152,7 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart) -> impl IntoView {
     };
     let redraw = Memo::new(move |_| {
         let tick = (playback.time_us() / us_per_screen_second / REDRAW_INTERVAL_S) as u64;
-        (tick, player.run_index(), player.read(Player::dial_value), playback.is_playing())
+        (tick, player.run_index(), player.dial(DialState::value), playback.is_playing())
     });
     let (spec, dial_len) = (chart.clone(), labels.len());
     let series_by_run = StoredValue::new(Vec::<Series>::new());
@@ -163,7 +163,7 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart) -> impl IntoView {
         redraw.get();
         let values = staged_samples(&spec.metric);
         if dial_len > 0 {
-            let selected = untrack(|| player.read(Player::dial_value)).filter(|index| *index < dial_len);
+            let selected = untrack(|| player.dial(DialState::value)).filter(|index| *index < dial_len);
             let result = selected.zip(summarize(&spec, &values));
             let points = dial_results.try_update_value(|results| {
                 if let Some((selected, value)) = result {

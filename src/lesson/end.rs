@@ -10,7 +10,7 @@ use std::sync::Arc;
 use faultline_chunk::chunk;
 use faultline_course::{DefinedTerm, Inline, LearningPath, Lesson, LessonPart, Source};
 use faultline_model::Hue;
-use faultline_player::player::closing_still;
+use faultline_player::rehearsal::closing_still;
 use faultline_scene::{Face, Screen, Window, art};
 
 use super::player::LessonPlayer;

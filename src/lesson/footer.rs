@@ -1,7 +1,7 @@
 //! The footer of a step: the main button, and the aids for reaching a goal.
 
-use faultline_player::player::{Input, Player, PrimaryAction};
 use faultline_player::runner::{LessonRunner, Phase};
+use faultline_player::{AttemptInput, DialInput, Input, Player, PrimaryAction};
 
 use super::player::LessonPlayer;
 use crate::session::{Feature, use_restrictions};
@@ -13,10 +13,11 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
     let action = Memo::new(move |_| player.primary_action());
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
     let has_acted = Memo::new(move |_| player.test(Player::has_acted));
-    let has_hint = Memo::new(move |_| player.read(Player::has_hint));
-    let is_task = Memo::new(move |_| player.read(Player::is_task));
-    let is_stuck =
-        move || action.get() == Some(PrimaryAction::Reset) && player.read(|it| it.feedback().is_some());
+    let has_hint = Memo::new(move |_| player.read(has_hint));
+    let is_stuck = move || {
+        action.get() == Some(PrimaryAction::Reset)
+            && player.read(|it| it.task().is_some_and(|task| task.feedback().is_some()))
+    };
     let is_soft = move || {
         matches!(
             action.get(),
@@ -34,14 +35,10 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
         view! { <button type="button" class="btn quiet" disabled=disabled on:click=press>{icon.view()}{label}</button> }
     };
     // A task that was solved on an earlier visit can still be played.
-    let can_undo = Memo::new(move |_| {
-        has_acted.get()
-            && player.read(|it| it.playground().is_none())
-            && (phase.get() == Phase::Solve
-                || player.read(|it| !it.moves().is_empty() || it.feedback().is_some()))
-    });
+    let can_undo =
+        Memo::new(move |_| has_acted.get() && player.read(|it| it.task().is_some_and(|task| !task.is_won())));
     let can_reset = Memo::new(move |_| {
-        can_undo.get() && is_task.get() && action.get() != Some(PrimaryAction::Reset)
+        can_undo.get() && action.get() != Some(PrimaryAction::Reset)
             || has_acted.get() && player.read(|it| it.playground().is_some())
     });
     let can_skip = Memo::new(move |_| {
@@ -49,7 +46,11 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
             && !player.lesson().is_playground()
             && action.get() != Some(PrimaryAction::Next)
     });
-    let can_attack = Memo::new(move |_| player.read(|it| it.attackable_repair().is_some()));
+    let can_attack = Memo::new(move |_| {
+        player.read(|it| {
+            it.activity().repair().zip(it.run_id()).is_some_and(|(repair, run)| repair.is_attackable(run))
+        })
+    });
     view! {
         <div class="lesson-foot">
             <button
@@ -60,15 +61,21 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
             >
                 {move || action.get().map(|action| player.with(|runner| label(action, runner)))}
             </button>
-            {move || can_undo.get().then(|| aid(Icon::Undo, tr!("Undo"), Input::Undo, false))}
-            {move || (has_hint.get() && !hides_hints).then(|| aid(Icon::Hint, tr!("Hint"), Input::Hint, locks_hints))}
-            {move || can_reset.get().then(|| aid(Icon::Restart, tr!("Reset"), Input::Reset, false))}
-            {move || can_attack.get().then(|| aid(Icon::Restart, tr!("Attack it anyway"), Input::AttackRepair, false))}
+            {move || can_undo.get().then(|| aid(Icon::Undo, tr!("Undo"), AttemptInput::Undo.into(), false))}
+            {move || (has_hint.get() && !hides_hints).then(|| aid(Icon::Hint, tr!("Hint"), AttemptInput::Hint.into(), locks_hints))}
+            {move || can_reset.get().then(|| aid(Icon::Restart, tr!("Reset"), AttemptInput::Reset.into(), false))}
+            {move || can_attack.get().then(|| aid(Icon::Restart, tr!("Attack it anyway"), DialInput::AttackRepair.into(), false))}
             {move || can_skip.get().then(|| view! {
                 <button type="button" class="btn quiet" on:click=move |_| player.next()>{tr!("Skip")}</button>
             })}
         </div>
     }
+}
+
+/// Returns `true` if a task has another hint: one of the author's, or else the next move.
+fn has_hint(player: &Player) -> bool {
+    player.runner().hinted_goal().is_some()
+        || player.task().is_some_and(|task| !task.is_over() && task.hints().can_show_move())
 }
 
 /// Returns the text of the main button.

@@ -1,8 +1,8 @@
 //! A step's goals, with their hints and feedback.
 
-use faultline_course::{Goal, plain_text};
-use faultline_player::player::Input;
+use faultline_course::{Goal, Inline, plain_text};
 use faultline_player::runner::Phase;
+use faultline_player::{AttemptInput, Player};
 
 use super::player::LessonPlayer;
 use super::prose::line;
@@ -57,17 +57,22 @@ pub fn Goals(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> impl
 pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
     let budget = Memo::new(move |_| {
         player.read(|it| {
-            Some(it.rules().filter(|_| it.is_task() && !it.moves().is_empty())?.remaining(&it.spent()))
+            let offer = it.task().filter(|task| !task.is_over())?.offer();
+            Some(offer.rules?.remaining(&offer.spent))
         })
     });
     // Being told about a dead end is a hint too.
     let has_hints = !use_restrictions().disables(Feature::Hints);
-    let is_dead_end =
-        Memo::new(move |_| player.read(|it| has_hints && it.is_dead_end() && it.feedback().is_none()));
+    let is_dead_end = Memo::new(move |_| {
+        player.read(|it| {
+            has_hints && it.task().is_some_and(|task| task.hints().is_dead_end() && !task.is_over())
+        })
+    });
     let remark = Memo::new(move |_| {
         player.read(|it| {
-            let remark = it.hint_warning().map(str::to_owned).or_else(|| it.win_summary());
-            remark.or_else(|| Some(tr!("Try this: {step}", step = it.hinted_move()?.label)))
+            let (task, runner) = (it.task()?, it.runner());
+            let remark = task.hints().warning(runner).map(str::to_owned).or_else(|| task.win_summary(runner));
+            remark.or_else(|| Some(tr!("Try this: {step}", step = task.hinted_move()?.label)))
         })
     });
     let budget = move || {
@@ -79,14 +84,14 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
     let dead_end = move || {
         let back = move |event| {
             hand_off_focus(&event, ".lesson", ".lesson-foot .btn");
-            player.send(Input::Backtrack);
+            player.send(AttemptInput::Backtrack);
         };
         is_dead_end.get().then(|| {
             show_feedback();
             view! {
                 <p class="lesson-said dead-end">
                     {tr!("There’s no way to win from here.")}" "
-                    {player.read(|it| !it.moves().is_empty()).then(|| tr!("You can play on to see why."))}
+                    {tr!("You can play on to see why.")}
                     <button type="button" class="btn" on:click=back>{tr!("Go back and try again")}</button>
                 </p>
             }
@@ -99,11 +104,25 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
 #[component]
 pub fn AttemptFeedback(player: LessonPlayer) -> impl IntoView {
     let feedback = Memo::new(move |_| {
-        player.read(|it| Some((it.feedback()?, it.dial_value().is_some_and(|value| it.is_exploring(value)))))
+        player.read(|it| match it.activity().dial() {
+            Some(dial) => dial_feedback(it, dial.value()?),
+            None => Some((it.task()?.feedback()?.to_vec(), false)),
+        })
     });
     move || {
         let (feedback, is_exploring) = feedback.get()?;
         let verdict = (!is_exploring).then(|| view! { <b>{tr!("Not quite.")}</b>" " });
         Some(view! { <p class="lesson-said">{verdict}{line(&feedback)}</p> })
     }
+}
+
+/// Returns the words under a dial's value, and whether they do without a "Not quite".
+pub fn dial_feedback(player: &Player, value: usize) -> Option<(Vec<Inline>, bool)> {
+    if let Some(repair) = player.activity().repair() {
+        // A repair's report has its own verdict.
+        return Some((repair.report(value, player.run_id()?)?, true));
+    }
+    let dial = player.activity().dial()?;
+    let text = dial.feedback(value, player.runner().phase())?;
+    Some((vec![Inline::Text(text.to_owned())], dial.is_exploring(value)))
 }

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use faultline_course::{Dial, Lesson};
-use faultline_player::player::{Input, Player};
+use faultline_player::activity::DialState;
 use faultline_player::runner::Screen;
+use faultline_player::{DialInput, Navigation};
 
 use super::goals::AttemptFeedback;
 use super::player::LessonPlayer;
@@ -45,8 +46,12 @@ fn start(store: ProgressStore, incident: Lesson, step: Option<Screen>) -> Lesson
     }
     let is_linked = startup.load(incident.scenario(&incident.settings_at(0))) == Ok(true);
     let player = LessonPlayer::for_replay(Arc::new(incident));
-    use_exchange().ready(move || player.send(Input::Adopt(None)));
-    player.send(if is_linked { Input::Adopt(None) } else { Input::Choose(0) });
+    use_exchange().ready(move || player.send(Navigation::Adopt(None)));
+    if is_linked {
+        player.send(Navigation::Adopt(None));
+    } else {
+        player.send(DialInput::Choose(0));
+    }
     player
 }
 
@@ -54,7 +59,7 @@ fn replay(player: LessonPlayer) -> View {
     let incident = player.lesson();
     let Some(step) = incident.steps.first() else { return ().into_view() };
     let explanation = StoredValue::new(step.explanation.clone());
-    let is_fixed = Memo::new(move |_| player.read(Player::dial_value).is_some_and(|value| value > 0));
+    let is_fixed = Memo::new(move |_| player.dial(DialState::value).is_some_and(|value| value > 0));
     let sources = incident.sources.iter().map(|source| view! { <li>{source_link(source)}</li> });
     view! {
         <section class="lesson" aria-label=tr!("Incident")>
@@ -74,13 +79,13 @@ fn replay(player: LessonPlayer) -> View {
 /// Renders the buttons for the original run and for each possible fix.
 fn variant_buttons(player: LessonPlayer, dial: &Dial) -> View {
     let button = |(index, name): (usize, String)| {
-        let chosen = move || player.read(Player::dial_value) == Some(index);
+        let chosen = move || player.dial(DialState::value) == Some(index);
         view! {
             <button
                 type="button" class="answer" class:mine=chosen aria-pressed=move || chosen().to_string()
-                class:right=move || player.read(|it| it.dial_verdict(index)) == Some(true)
-                class:wrong=move || player.read(|it| it.dial_verdict(index)) == Some(false)
-                on:click=move |_| player.send(Input::Choose(index))
+                class:right=move || player.dial(|dial| dial.mark(index)) == Some(true)
+                class:wrong=move || player.dial(|dial| dial.mark(index)) == Some(false)
+                on:click=move |_| player.send(DialInput::Choose(index))
             >
                 {name}
             </button>

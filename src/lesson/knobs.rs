@@ -3,8 +3,9 @@
 use faultline_catalog::{self as catalog, KnobInfo};
 use faultline_course::Setting;
 use faultline_model::KnobKind;
-use faultline_player::player::Input;
-use faultline_player::runner::{LessonRunner, Phase, prepare_setup};
+use faultline_player::Navigation;
+use faultline_player::prepare::prepare_setup;
+use faultline_player::runner::{LessonRunner, Phase};
 
 use super::player::LessonPlayer;
 use crate::session::use_run;
@@ -38,7 +39,7 @@ pub fn Knobs(player: LessonPlayer) -> impl IntoView {
                 <p class="lesson-quiet">{tr!("The run starts again with the same seed. Goals count only with the step’s own settings.")}</p>
                 {fields}
                 {move || player.read(|it| !it.overrides().set.is_empty()).then(|| view! {
-                    <button type="button" class="btn" on:click=move |_| player.send(Input::SetKnobs(vec![]))>{tr!("Restore defaults")}</button>
+                    <button type="button" class="btn" on:click=move |_| player.send(Navigation::SetKnobs(vec![]))>{tr!("Restore defaults")}</button>
                 })}
             </details>
         }
@@ -52,7 +53,7 @@ fn set_knob(player: LessonPlayer, knob: &str, value: &str) -> Result<(), String>
     overrides.set.retain(|setting| setting.knob != knob);
     overrides.set.push(Setting { knob: knob.to_owned(), value: value.to_owned() });
     prepare_setup(&lesson, step, &overrides).map_err(|error| error.to_string())?;
-    player.send(Input::SetKnobs(overrides.set));
+    player.send(Navigation::SetKnobs(overrides.set));
     announce(tr!("{knob} is {value}: the run starts again."));
     Ok(())
 }

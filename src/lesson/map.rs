@@ -5,7 +5,7 @@ use std::rc::Rc;
 use faultline_check::client_stats::ClientStats;
 use faultline_chunk::chunk;
 use faultline_model::format;
-use faultline_player::player::PlottedRun;
+use faultline_player::PlottedRun;
 
 use super::player::LessonPlayer;
 use crate::ui::widgets::{LazyPane, lazy};

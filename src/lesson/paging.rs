@@ -1,7 +1,7 @@
 //! Page Down and Page Up in an embedded lesson that isn't being presented.
 
-use faultline_player::player::{Input, PrimaryAction};
 use faultline_player::runner::{LessonRunner, Screen};
+use faultline_player::{Navigation, PrimaryAction, demonstration};
 
 use super::player::LessonPlayer;
 use crate::session::StepDirection;
@@ -10,8 +10,8 @@ use crate::ui::*;
 /// Goes through a step's runs in a stage-only embed. Returns `false` at either end.
 pub fn turn_demonstration(player: LessonPlayer, direction: StepDirection) -> bool {
     player.steer(&mut |player, timeline, transport| match direction {
-        StepDirection::Next => player.advance_demonstration(timeline, transport),
-        StepDirection::Previous => player.rewind_demonstration(timeline, transport),
+        StepDirection::Next => demonstration::advance(player, timeline, transport),
+        StepDirection::Previous => demonstration::rewind(player, timeline, transport),
     })
 }
 
@@ -25,7 +25,7 @@ pub fn turn_lesson(player: LessonPlayer, direction: StepDirection) -> bool {
         (StepDirection::Previous, Screen::Step(0), _) | (StepDirection::Next, Screen::End, _) => {
             return false;
         }
-        (StepDirection::Previous, ..) => player.send(Input::Back),
+        (StepDirection::Previous, ..) => player.send(Navigation::Back),
         (_, _, Some(PrimaryAction::Watch | PrimaryAction::SkipAhead | PrimaryAction::FollowUp(_))) => {
             player.press_primary();
         }

@@ -1,8 +1,8 @@
 //! The learner's place in a lesson, to which the app returns after a crash, or a reload during a task.
 
-use faultline_player::LessonProgress;
-use faultline_player::player::{Player, RunId};
+use faultline_player::activity::TaskState;
 use faultline_player::runner::{LessonRunner, Phase, Screen};
+use faultline_player::{LessonProgress, Player, RunId};
 use serde::{Deserialize, Serialize};
 
 use crate::platform::visit::{self, Start};
@@ -32,8 +32,8 @@ impl Place {
     pub fn save(player: &Player, progress: Option<&LessonProgress>) {
         let (screen, phase) = (player.runner().screen(), player.runner().phase());
         let mut moves: Vec<String> =
-            player.moves_made().filter(|_| player.is_task()).map(str::to_owned).collect();
-        if player.feedback().is_some() {
+            player.task().into_iter().flat_map(TaskState::moves_made).map(str::to_owned).collect();
+        if player.task().and_then(TaskState::feedback).is_some() {
             // Repeating the mistake would count as another failed attempt.
             moves.pop();
         }
@@ -42,7 +42,7 @@ impl Place {
             progress: progress.cloned(),
             is_watched: phase > Phase::Watch,
             is_adjusted: phase > Phase::Adjust,
-            is_linked: player.run_id() == Some(RunId::Linked),
+            is_linked: matches!(player.run_id(), Some(RunId::Linked { .. })),
             moves,
         };
         visit::save(KEY, &place);

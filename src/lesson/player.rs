@@ -7,8 +7,13 @@ use faultline_chunk::chunk;
 use faultline_course::{Lesson, LessonPart, Settings};
 use faultline_i18n::tr;
 use faultline_model::Time;
-use faultline_player::player::{Command, Input, Player, PlottedRun, PrimaryAction, RunId, Transport};
-use faultline_player::runner::{LessonRunner, Screen, prepare_setup};
+use faultline_player::activity::DialState;
+use faultline_player::prepare::prepare_setup;
+use faultline_player::runner::{LessonRunner, Screen};
+use faultline_player::{
+    AttemptInput, Command, Feedback, Input, Navigation, Player, PlottedRun, PrimaryAction, QuestionInput,
+    RunId, Touch, Transport,
+};
 use faultline_scene as scene;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
@@ -21,10 +26,9 @@ use crate::platform::exchange::use_exchange;
 use crate::platform::progress::{ProgressStore, today};
 use crate::platform::visit::{self, Start};
 use crate::session::{
-    CurrentLesson, CurrentRun, Feature, Flow, LessonStatus, Navigator, Playback, Remark, Restrictions,
-    RunEditor, Speed, StageEffects, StageSetup, ViewMode, use_controller, use_current_lesson, use_editor,
-    use_navigator, use_playback, use_restrictions, use_run, use_stage_effects, use_stage_setup, use_startup,
-    use_view_mode,
+    CurrentLesson, CurrentRun, Feature, Flow, LessonStatus, Navigator, Playback, Restrictions, RunEditor,
+    Speed, StageEffects, StageSetup, ViewMode, use_controller, use_current_lesson, use_editor, use_navigator,
+    use_playback, use_restrictions, use_run, use_stage_effects, use_stage_setup, use_startup, use_view_mode,
 };
 use crate::ui::widgets::{focus_on, is_focus_lost, spawn_eager, when_fetched};
 use crate::ui::*;
@@ -83,10 +87,10 @@ impl LessonPlayer {
         }
         let this = LessonPlayer::start(store, lesson, place.screen().or(screen), &place);
         if !place.moves.is_empty() {
-            this.send(Input::Reset);
+            this.send(AttemptInput::Reset);
         }
         for key in place.moves {
-            this.send(Input::Move(key));
+            this.send(AttemptInput::Move(key));
             playback.pause();
             navigator.seek_to_end();
             this.send(Input::Seek);
@@ -139,7 +143,7 @@ impl LessonPlayer {
 
     /// Opens the current step and, unless `cursor` is 0, moves to that event of its run.
     pub fn enter_at(self, cursor: u32) {
-        self.send(Input::Enter);
+        self.send(Navigation::Enter);
         if cursor > 0 {
             self.navigator.fast_forward(cursor, None);
             self.navigator.seek(cursor);
@@ -166,8 +170,12 @@ impl LessonPlayer {
             start_time: StoredValue::new(Time::ZERO),
         });
         let on_input = move |input| match input {
-            Input::Next | Input::Back if store.is_none() || this.lesson().is_playground() => Flow::Continue,
-            Input::Next => {
+            Input::Navigate(Navigation::Next | Navigation::Back)
+                if store.is_none() || this.lesson().is_playground() =>
+            {
+                Flow::Continue
+            }
+            Input::Navigate(Navigation::Next) => {
                 this.next();
                 Flow::Continue
             }
@@ -199,6 +207,11 @@ impl LessonPlayer {
     /// Reads the learner's position and answers. Reactive.
     pub fn with<T>(self, read: impl FnOnce(&LessonRunner) -> T) -> T {
         self.read(|player| read(player.runner()))
+    }
+
+    /// Reads the step's slider or choice, if it has one. Reactive.
+    pub fn dial<T>(self, read: impl FnOnce(&DialState) -> Option<T>) -> Option<T> {
+        self.read(|player| read(player.activity().dial()?))
     }
 
     /// Tests the player's state against the run on the stage. Reactive.
@@ -241,7 +254,8 @@ impl LessonPlayer {
                 self.quiz_open.set(untrack(|| self.with(LessonRunner::is_before_quiz)));
                 self.next();
             }
-            _ => self.send(Input::Primary),
+            Some(PrimaryAction::TryAnother) => show_answers(),
+            _ => self.send(Navigation::Primary),
         }
     }
 
@@ -254,7 +268,7 @@ impl LessonPlayer {
         spawn_eager(Box::pin(async move {
             match fetch_code(&lesson, LessonPart::Steps).await {
                 // Pressing twice during the download advances only once.
-                Ok(()) if screen() == before => self.send(Input::Next),
+                Ok(()) if screen() == before => self.send(Navigation::Next),
                 Ok(()) => {}
                 // After a deployment, the old chunks are gone, and only a reload helps.
                 Err(reason) => notify(
@@ -267,7 +281,7 @@ impl LessonPlayer {
 
     /// Answers the step's prediction, which starts its run, and schedules a review if the answer is wrong.
     pub fn predict(self, option: usize) {
-        self.send(Input::Predict(option));
+        self.send(QuestionInput::Predict(option));
         let (slug, answer) = (&self.lesson().slug, untrack(|| self.with(LessonRunner::prediction_answer)));
         if let Some((store, answer)) = self.store.zip(answer) {
             store.update(|progress| progress.schedule_review(slug, &answer, today()));
@@ -279,16 +293,17 @@ impl LessonPlayer {
         if untrack(|| self.mode.shows_details()) || self.faults_disabled() {
             return false;
         }
-        let answer = |timeline: &Timeline| self.player.with_value(|it| it.answer_at(target, timeline));
+        let answer =
+            |timeline: &Timeline| self.player.with_value(|it| it.question().answer_at(target, timeline));
         if let Some(option) = untrack(|| self.run.with_timeline(answer)).flatten() {
             self.predict(option);
             return true;
         }
-        let mut commands = self.update(Input::Tap(target));
+        let mut commands = self.update(Touch::Tap(target).into());
         let config = untrack(|| self.setup.config());
         if config.has_menus && !config.inspects {
             // A tap that makes no move opens a menu, instead of only getting a remark.
-            commands.retain(|command| !matches!(command, Command::Remark(..)));
+            commands.retain(|command| !matches!(command, Command::Show(Feedback::Remark(..))));
         }
         let is_handled = !commands.is_empty();
         self.execute(commands);
@@ -303,8 +318,8 @@ impl LessonPlayer {
     }
 
     /// Sends an input to the player and carries out its commands.
-    pub fn send(self, input: Input) {
-        untrack(|| self.dispatch(input));
+    pub fn send(self, input: impl Into<Input>) {
+        untrack(|| self.dispatch(input.into()));
     }
 
     /// Lets `steer` change the player, and carries out the commands that it returns. Returns `false` if it
@@ -324,7 +339,8 @@ impl LessonPlayer {
 
     fn dispatch(self, input: Input) -> Flow {
         let animation_state = || {
-            let state = |timeline: &Timeline| self.player.with_value(|it| it.animation_state(timeline));
+            let state =
+                |timeline: &Timeline| self.player.with_value(|it| Some(it.run()?.animation_state(timeline)));
             untrack(|| (self.run.revision(), self.run.with_timeline(state)))
         };
         let is_intervention = || untrack(|| self.run.with_timeline(|it| it.action_at(it.cursor()).is_some()));
@@ -380,28 +396,28 @@ impl LessonPlayer {
                     }
                 }
                 Command::Forget(position) => self.editor.forget_before(position),
-                Command::Remark(target, text) => {
-                    announce(text.clone());
-                    self.effects.set_remark(Some(Remark { anchor: target.map(scene::Key::from), text }));
-                }
-                Command::Celebrate => self.effects.set_celebrating(true),
-                Command::Announce(text) if text.is_empty() => {}
-                Command::Announce(text) => announce(text),
-                Command::Notify(text) => notify(Severity::Info, text),
-                Command::Conclude(text) => self.conclude(text),
-                Command::ShowScreen(screen) => self.show_screen(screen),
-                Command::ShowAnswers => show_answers(),
-                // Every input that isn't routine ends by publishing, which saves.
-                Command::Save => {}
-                Command::Fail(error) => notify(Severity::Warning, error.to_string()),
+                Command::Show(feedback) => self.show(feedback),
             }
         }
         flow
     }
 
+    fn show(self, feedback: Feedback) {
+        match feedback {
+            Feedback::Remark(target, text) => self.effects.show_remark(target, text),
+            Feedback::Announcement(text) if text.is_empty() => {}
+            Feedback::Announcement(text) => announce(text),
+            Feedback::Notice(text) => notify(Severity::Info, text),
+            Feedback::Verdict(text) => self.conclude(text),
+            Feedback::Win => self.effects.set_celebrating(true),
+            Feedback::Screen(screen) => self.show_screen(screen),
+            Feedback::Error(error) => notify(Severity::Warning, error.to_string()),
+        }
+    }
+
     /// Takes over a linked or imported run, and lets the transport replay what followed the step's setup.
     pub fn adopt(self, screen: Option<Screen>) {
-        self.send(Input::Adopt(screen));
+        self.send(Navigation::Adopt(screen));
         // The run's snapshot was taken before the step's labels were known.
         self.editor.relabel();
         let (lesson, step) = self.place();
@@ -423,7 +439,9 @@ impl LessonPlayer {
         self.effects.set_drag(None);
         self.effects.set_remark(None);
         self.editor.open(timeline);
-        if let Some((cursor, time)) = self.player.with_value(Player::start) {
+        if let Some((cursor, time)) =
+            self.player.with_value(|it| it.run().map(|run| (run.start(), run.start_time)))
+        {
             self.navigator.set_start_cursor(cursor);
             self.start_time.set_value(time);
         }
@@ -437,9 +455,7 @@ impl LessonPlayer {
         if self.store.is_none() {
             return;
         }
-        if self.player.with_value(|it| {
-            it.settles_prediction() || matches!(it.run_id(), Some(RunId::Dial(_) | RunId::Job(_)))
-        }) {
+        if self.player.with_value(|it| it.question().is_settled_by_run()) {
             show_verdict()
         } else {
             show_feedback()
@@ -473,7 +489,7 @@ impl LessonPlayer {
         let player = &*self.player.read_value();
         let config = stage_config(player);
         self.setup.set_config(if self.faults_disabled() { config.read_only() } else { config });
-        self.navigator.set_end_cursor(player.end());
+        self.navigator.set_end_cursor(player.run().and_then(|run| run.end));
         let Some(store) = self.store else { return };
         let settled = player.settled_runner();
         // A SCORM package reads the score when the progress is saved.

@@ -1,7 +1,7 @@
 //! The text beside a playground: its dares and its controls.
 
 use faultline_course::{Control, Goal, plain_text};
-use faultline_player::player::{Input, Player};
+use faultline_player::{Player, PlaygroundInput};
 
 use super::player::LessonPlayer;
 use super::prose::line;
@@ -43,14 +43,14 @@ fn dare(player: LessonPlayer, index: usize, goal: Goal) -> View {
             return view! { <span class="sr">{tr!("{goal}: done", goal = name)}</span><p>{line(&explanation)}</p> };
         }
         let (label, input) = match hint_count.get() < hints.len() {
-            true => (tr!("Hint"), Input::HintFor(index)),
-            false => (tr!("Show me"), Input::ShowDare(index)),
+            true => (tr!("Hint"), PlaygroundInput::HintFor(index)),
+            false => (tr!("Show me"), PlaygroundInput::ShowDare(index)),
         };
         let (spoken, hint) =
             (format!("{label}: {name}"), hint_count.get().checked_sub(1).and_then(|it| hints.get(it)));
         let press = move |event| {
             hand_off_focus(&event, "li", ".btn");
-            player.send(input.clone());
+            player.send(input);
         };
         view! {
             {has_help.then(|| view! { <button type="button" class="btn quiet" aria-label=spoken on:click=press>{label}</button> })}
@@ -60,13 +60,13 @@ fn dare(player: LessonPlayer, index: usize, goal: Goal) -> View {
     view! { <li class:met=is_met><span class="goal-text">{line(&text)}</span>{rest}</li> }
 }
 
-fn control(player: LessonPlayer, index: usize, Control { label, values, .. }: Control) -> View {
+fn control(player: LessonPlayer, index: usize, Control { label, values, start, .. }: Control) -> View {
     let run = use_run();
     let value = Memo::new(move |_| {
         player
-            .read(|it| run.with_timeline(|timeline| it.control_value(index, timeline)))
+            .read(|it| run.with_timeline(|timeline| it.playground()?.control_value(index, timeline)))
             .flatten()
-            .unwrap_or(0)
+            .unwrap_or(start)
     });
     let is_disabled =
         Memo::new(move |_| player.faults_disabled() || player.read(|it| Player::playground(it).is_none()));
@@ -76,7 +76,7 @@ fn control(player: LessonPlayer, index: usize, Control { label, values, .. }: Co
             view! {
                 <button
                     type="button" aria-pressed=move || if value.get() == position { "true" } else { "false" }
-                    disabled=is_disabled on:click=move |_| player.send(Input::Control(index, position))
+                    disabled=is_disabled on:click=move |_| player.send(PlaygroundInput::Set { control: index, value: position })
                 >
                     {name}
                 </button>
@@ -88,8 +88,11 @@ fn control(player: LessonPlayer, index: usize, Control { label, values, .. }: Co
     let (last, ticks) = (names.len() - 1, ticks(names.clone()));
     let names = StoredValue::new(names);
     let name = move || names.with_value(|names| names[value.get()].clone());
-    let on_input =
-        move |event| _ = event_target_value(&event).parse().map(|to| player.send(Input::Control(index, to)));
+    let on_input = move |event| {
+        _ = event_target_value(&event)
+            .parse()
+            .map(|to| player.send(PlaygroundInput::Set { control: index, value: to }))
+    };
     view! {
         <label class="dial-turned">
             <span>{label.clone()}</span>

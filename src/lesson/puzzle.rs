@@ -4,9 +4,11 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use faultline_course::{Puzzle, PuzzleEntry, find_lesson};
-use faultline_player::player::{Input, Player, RunId, move_keys};
+use faultline_player::activity::TaskState;
+use faultline_player::moves::move_keys;
 use faultline_player::runner::LessonRunner;
 use faultline_player::task::Referee;
+use faultline_player::{AttemptInput, Navigation, Player, RunId};
 
 use super::goals::Goals;
 use super::player::LessonPlayer;
@@ -40,7 +42,9 @@ pub fn puzzle_task(player: LessonPlayer) -> View {
     let (Some(puzzle), Some(step)) = (&lesson.puzzle, lesson.steps.first()) else { return ().into_view() };
     let (par, is_homework) = (puzzle.par, puzzle.is_homework);
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
-    let moves = Memo::new(move |_| player.read(|it| it.moves_made().count()));
+    let moves = Memo::new(move |_| {
+        player.read(|it| it.activity().task().map_or(0, |task| task.moves_made().count()))
+    });
     let best = Memo::new(move |_| player.with(|runner| runner.progress().stars));
     let (goals, explanation) = (step.goals.clone(), step.explanation.clone());
     view! {
@@ -77,7 +81,14 @@ fn lesson_link(puzzle: &Puzzle) -> Option<View> {
 /// Lists the moves that led to a variant's starting position.
 fn opening(player: LessonPlayer) -> View {
     let labels = Memo::new(move |_| {
-        player.read(|it| it.opening().iter().map(|it| it.label.clone()).collect::<Vec<_>>())
+        player.read(|it| {
+            it.activity()
+                .task()
+                .into_iter()
+                .flat_map(TaskState::opening)
+                .map(|it| it.label.clone())
+                .collect::<Vec<_>>()
+        })
     });
     let list = move || {
         let labels = Some(labels.get()).filter(|labels| !labels.is_empty())?;
@@ -105,7 +116,7 @@ fn invitation(player: LessonPlayer, par: u32) -> View {
             false => tr!("A friend won in {count} moves."),
         };
         let is_playing = move || player.read(Player::run_id) == Some(RunId::Demonstration);
-        let watch = move |_| player.send(Input::Replay(moves.join("\n")));
+        let watch = move |_| player.send(AttemptInput::Replay(moves.join("\n")));
         return view! {
             <p class="puzzle-friend">
                 <span>{text}</span>" "
@@ -129,10 +140,15 @@ fn invitation(player: LessonPlayer, par: u32) -> View {
 
 /// Shows the stars for the attempt that has just won.
 fn win(player: LessonPlayer, par: u32) -> View {
-    let score = Memo::new(move |_| player.read(|it| Some((it.stars()?, it.moves_made().count() as u32))));
+    let score = Memo::new(move |_| {
+        player.read(|it| {
+            let task = it.task().filter(|task| task.is_won())?;
+            Some((task.win()?.stars?, task.moves_made().count() as u32))
+        })
+    });
     let play_again = move |event| {
         hand_off_focus(&event, ".lesson", ".lesson-foot .btn");
-        player.send(Input::Reset);
+        player.send(AttemptInput::Reset);
     };
     let card = move || {
         let (earned, count) = score.get()?;
@@ -195,7 +211,7 @@ fn result(player: LessonPlayer) -> View {
             {attack.filter(|_| is_puzzle_page()).map(|moves| sharing(player, &moves))}
             {tally}
             <p class="puzzle-links">
-                <button type="button" class="btn quiet" on:click=move |_| player.send(Input::Open(0))>{tr!("Play again")}</button>
+                <button type="button" class="btn quiet" on:click=move |_| player.send(Navigation::Open(0))>{tr!("Play again")}</button>
                 <a href="puzzles/">{tr!("Map of puzzles")}</a>
                 {lesson_link(puzzle)}
             </p>

@@ -7,8 +7,10 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use faultline_course::{Dial, LessonPart, Prediction, Step, plain_text};
-use faultline_player::player::{Beat, Input, Player, Presenter, PrimaryAction, Slide, SlideState, Turn};
+use faultline_player::activity::DialState;
+use faultline_player::presenter::{Beat, Presenter, Slide, SlideState, Turn};
 use faultline_player::runner::{LessonRunner, Phase};
+use faultline_player::{DialInput, PrimaryAction};
 use leptos::ev::{KeyboardEvent, keydown};
 use leptos::html::Div;
 
@@ -219,7 +221,7 @@ fn question(lecture: Lecture, prediction: Prediction) -> View {
     let player = lecture.player;
     let chosen =
         Memo::new(move |_| player.with(LessonRunner::prediction_answer).map(|it| it.option as usize));
-    let is_revealed = Memo::new(move |_| player.read(Player::reveals_answer));
+    let is_revealed = Memo::new(move |_| player.read(|it| it.question().is_revealed()));
     let labels = prediction.options.iter().map(|option| plain_text(&option.text)).collect();
     let options = StoredValue::new(prediction.options);
     let mark = Callback::new(move |index: usize| {
@@ -240,7 +242,8 @@ fn choice(lecture: Lecture, dial: Dial, phase: Memo<Phase>) -> View {
     let mut labels: Vec<String> = dial.values.into_iter().map(|value| value.label).collect();
     labels.extend(Some(dial.no_solution_label).filter(|label| !label.is_empty()));
     let mark = Callback::new(move |index: usize| {
-        let (result, is_running) = player.read(|it| (it.dial_result(index), it.dial_value() == Some(index)));
+        let (result, is_running) =
+            (player.dial(|dial| dial.result(index)), player.dial(DialState::value) == Some(index));
         match result {
             _ if index == count && phase.get() > Phase::Adjust => Mark::Right,
             Some(is_right) => Mark::of(true, Some(is_right)),
@@ -248,14 +251,14 @@ fn choice(lecture: Lecture, dial: Dial, phase: Memo<Phase>) -> View {
         }
     });
     let choose = Callback::new(move |index: usize| {
-        let is_tried = untrack(|| player.read(|it| it.dial_result(index))).is_some();
+        let is_tried = untrack(|| player.dial(|dial| dial.result(index))).is_some();
         if is_tried || !lecture.vote(index) {
-            player.send(Input::Choose(index));
+            player.send(DialInput::Choose(index));
         }
     });
     let feedback = Callback::new(move |index| {
         // A slide has room only for the latest try's feedback.
-        let is_latest = Memo::new(move |_| player.read(Player::dial_value) == Some(index));
+        let is_latest = Memo::new(move |_| player.dial(DialState::value) == Some(index));
         view! { {move || is_latest.get().then(|| view! { <ChoiceFeedback player index/> })} }
     });
     view! { <Ballot question=dial.label.into_view() labels mark choose feedback/> }

@@ -1,7 +1,8 @@
 //! The stage configuration and the status that a lesson publishes to the session.
 
 use faultline_course::{Step, StepPane, plain_text};
-use faultline_player::player::Player;
+use faultline_player::Player;
+use faultline_player::activity::OrderingState;
 use faultline_player::runner::{LessonRunner, Screen};
 
 use crate::session::{AnswerStatus, GoalStatus, LessonStatus, StageConfig};
@@ -14,15 +15,15 @@ pub fn stage_config(player: &Player) -> StageConfig {
     let has_menus = player.playground().is_some();
     StageConfig {
         chapter: runner.lesson().chapter,
-        palette: (!has_menus).then(|| if player.is_task() { vec![] } else { lesson.palette.clone() }),
+        palette: (!has_menus).then(|| if player.task().is_some() { vec![] } else { lesson.palette.clone() }),
         has_menus,
         inspects: lesson.is_outage(),
-        refusal: player.refusal(),
+        refusal: player.question().refusal(),
         labels: lesson.labels_at(index),
-        pauses_time: player.is_task(),
+        pauses_time: player.task().is_some(),
         show_diagram: step.is_some_and(|step| step.show == Some(StepPane::Diagram)),
-        show_ordering: player.shows_ordering(),
-        solves_ordering: player.shows_order_solution(),
+        show_ordering: player.ordering().is_some(),
+        solves_ordering: player.ordering() == Some(OrderingState::Revealed),
     }
 }
 

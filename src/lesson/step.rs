@@ -4,12 +4,13 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use faultline_course::{Block, Chart, Choice, Control, Dial, Goal, Prediction, Step, plain_text};
-use faultline_player::player::{Input, Player, RunId};
+use faultline_player::activity::DialState;
 use faultline_player::runner::{LessonRunner, Phase};
+use faultline_player::{DialInput, Player, RunId};
 
 use super::card::Belief;
 use super::chart::LiveChart;
-use super::goals::{AttemptFeedback, Goals, TaskStatus};
+use super::goals::{AttemptFeedback, Goals, TaskStatus, dial_feedback};
 use super::knobs::Knobs;
 use super::panels::Panels;
 use super::player::LessonPlayer;
@@ -130,7 +131,7 @@ fn follows_explanation(player: &Player) -> bool {
 pub fn FollowUp(player: LessonPlayer) -> impl IntoView {
     let texts = Memo::new(move |_| {
         player.read(|player| {
-            let (run, has_finished) = player.follow_up()?;
+            let (run, has_finished) = (player.question().follow_up()?, player.run()?.has_finished);
             let caption = if follows_explanation(player) { run.caption.clone() } else { vec![] };
             Some((caption, if has_finished { run.explanation.clone() } else { vec![] }))
         })
@@ -148,7 +149,7 @@ pub fn FollowUp(player: LessonPlayer) -> impl IntoView {
 /// The step's explanation, once it can be displayed.
 #[component]
 pub fn Explanation(player: LessonPlayer, explanation: Vec<Block>) -> impl IntoView {
-    let explained = Memo::new(move |_| player.read(Player::shows_explanation));
+    let explained = Memo::new(move |_| player.read(|it| it.question().shows_explanation()));
     let explanation = StoredValue::new(explanation);
     move || {
         (explained.get() && explanation.with_value(|text| !text.is_empty())).then(|| {
@@ -163,7 +164,7 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
     let mode = use_view_mode();
     let chosen =
         Memo::new(move |_| player.with(LessonRunner::prediction_answer).map(|it| it.option as usize));
-    let is_revealed = Memo::new(move |_| player.read(Player::reveals_answer));
+    let is_revealed = Memo::new(move |_| player.read(|it| it.question().is_revealed()));
     let awaits_moves = Memo::new(move |_| {
         chosen.get().is_some() && !is_revealed.get() && player.with(LessonRunner::phase) == Phase::Solve
     });
@@ -237,7 +238,7 @@ pub fn DialControl(player: LessonPlayer, dial: Dial, phase: Memo<Phase>) -> impl
                 type="button" class="answer" class:right=move || !open() disabled=move || !open()
                 on:click=move |event| {
                     focus_primary_button(&event);
-                    player.send(Input::ChooseNone);
+                    player.send(DialInput::ChooseNone);
                 }
             >
                 {no_solution_label}
@@ -287,7 +288,7 @@ fn slider(
     count: usize,
     stride: usize,
 ) -> View {
-    let value = Memo::new(move |_| player.read(Player::dial_value).unwrap_or_default());
+    let value = Memo::new(move |_| player.dial(DialState::value).unwrap_or_default());
     let position = move || value.get() / stride.max(1) % count.max(1);
     let name_of = move |value: usize| {
         let name = names.with_value(|names| names.get(value).cloned()).unwrap_or_default();
@@ -301,7 +302,7 @@ fn slider(
         if let Ok(to) = event_target_value(&event).parse::<usize>()
             && to != from
         {
-            player.send(Input::Choose(value - from * stride + to * stride));
+            player.send(DialInput::Choose(value - from * stride + to * stride));
         }
     };
     view! {
@@ -320,9 +321,9 @@ fn slider(
 /// One option of a choice.
 #[component]
 fn ChoiceButton(player: LessonPlayer, index: usize, text: String) -> impl IntoView {
-    let mine = move || player.read(Player::dial_value) == Some(index);
-    let right = move || player.read(|it| it.dial_verdict(index)) == Some(true);
-    let wrong = move || player.read(|it| it.dial_verdict(index)) == Some(false);
+    let mine = move || player.dial(DialState::value) == Some(index);
+    let right = move || player.dial(|dial| dial.mark(index)) == Some(true);
+    let wrong = move || player.dial(|dial| dial.mark(index)) == Some(false);
     let name = text.clone();
     let name = move || match (right(), wrong()) {
         (true, _) => tr!("{name}, right"),
@@ -332,7 +333,7 @@ fn ChoiceButton(player: LessonPlayer, index: usize, text: String) -> impl IntoVi
     view! {
         <button
             type="button" class="answer" class:mine=mine class:right=right class:wrong=wrong aria-label=name
-            aria-pressed=move || mine().then_some("true") on:click=move |_| player.send(Input::Choose(index))
+            aria-pressed=move || mine().then_some("true") on:click=move |_| player.send(DialInput::Choose(index))
         >
             {text}
         </button>
@@ -344,14 +345,7 @@ fn ChoiceButton(player: LessonPlayer, index: usize, text: String) -> impl IntoVi
 /// it don't move.
 #[component]
 pub fn ChoiceFeedback(player: LessonPlayer, index: usize) -> impl IntoView {
-    // A repair's report has its own verdict.
-    let feedback = Memo::new(move |_| {
-        player.read(|it| {
-            it.repair_report(index)
-                .map(|report| (report, true))
-                .or_else(|| Some((it.dial_feedback(index)?, it.is_exploring(index))))
-        })
-    });
+    let feedback = Memo::new(move |_| player.read(|it| dial_feedback(it, index)));
     move || match feedback.get()? {
         (feedback, true) => Some(view! { <p class="lesson-said">{line(&feedback)}</p> }),
         (feedback, false) => Some(correction(&feedback)),

@@ -5,9 +5,8 @@
 
 use faultline_chunk::chunk;
 use faultline_course::{Dial, Lesson, LessonPart, Settings, Step};
-use faultline_player::player::still_staging;
-use faultline_player::runner;
-use faultline_player::runner::PreparedRun;
+use faultline_player::prepare::PreparedRun;
+use faultline_player::{prepare, still_staging};
 use faultline_scene::{Density, Screen};
 use leptos::ev::Custom;
 
@@ -177,7 +176,7 @@ fn answer_section(lesson: &Lesson, index: usize, step: &Step) -> View {
 
 /// Lists the dial values that meet the step's goal.
 fn dial_solutions(lesson: &Lesson, step: usize, dial: &Dial) -> String {
-    let solves = |value: &usize| matches!(runner::prepare_dial(lesson, step, *value), Some(Ok((_, true))));
+    let solves = |value: &usize| matches!(prepare::prepare_dial(lesson, step, *value), Some(Ok((_, true))));
     let labels = (0..dial.values.len()).filter(solves).filter_map(|value| dial.values.get(value));
     let labels: Vec<_> = labels.map(|value| value.label.clone()).collect();
     if labels.is_empty() { dial.no_solution_label.clone() } else { labels.join(", ") }
@@ -192,7 +191,7 @@ fn picture(lesson: &Lesson, step: usize, at_outcome: bool, history: Option<LazyP
         let svg = still.map(|(staging, scene)| staging.still(&scene, screen).to_svg()).unwrap_or_default();
         return view! { <div prop:innerHTML=svg></div> };
     };
-    let Ok(run) = runner::prepare_step(lesson, step, &Settings::default()) else { return ().into_view() };
+    let Ok(run) = prepare::prepare_step(lesson, step, &Settings::default()) else { return ().into_view() };
     let PreparedRun { mut timeline, outcome, .. } = run;
     if let Some(outcome) = outcome.filter(|_| at_outcome) {
         timeline.seek(outcome);

@@ -11,9 +11,8 @@ use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_course::{Lesson, LessonPart, Settings, Step};
-use faultline_player::player::Input;
-use faultline_player::runner::prepare_setup;
-use faultline_player::sandbox;
+use faultline_player::prepare::prepare_setup;
+use faultline_player::{Navigation, sandbox};
 use faultline_sim::Scenario;
 use knobs::Knobs;
 use saved_run::SavedRun;
@@ -174,7 +173,7 @@ impl Sandbox {
         catalog::build(scenario)?;
         let was_playing = untrack(|| self.playback.is_playing());
         self.player.set_lesson(sandbox::adapt(&self.authored.read_value(), scenario));
-        self.player.send(Input::Enter);
+        self.player.send(Navigation::Enter);
         self.playback.set_playing(was_playing);
         Ok(())
     }

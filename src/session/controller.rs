@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use faultline_player::player::Input;
+use faultline_player::Input;
 use faultline_scene::Target;
 
 use crate::ui::*;
@@ -55,8 +55,8 @@ impl Controller {
     }
 
     /// Passes on an input. Returns `None` if nothing is attached.
-    pub fn send(self, input: Input) -> Option<Flow> {
-        self.handlers.get_value().map(|handlers| (handlers.on_input)(input))
+    pub fn send(self, input: impl Into<Input>) -> Option<Flow> {
+        self.handlers.get_value().map(|handlers| (handlers.on_input)(input.into()))
     }
 
     /// Passes on a tap on the stage. Returns `true` if it was handled, in which case no menu should open.

@@ -2,7 +2,7 @@
 
 use faultline_catalog as catalog;
 use faultline_model::Time;
-use faultline_player::player::Input;
+use faultline_player::Input;
 use faultline_sim::{Action, Run, Scenario, Timeline, perform};
 
 use super::branching::{graft, shares_prefix};

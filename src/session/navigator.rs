@@ -1,7 +1,7 @@
 //! Stepping and seeking.
 
 use faultline_model::Time;
-use faultline_player::player::Input;
+use faultline_player::Input;
 
 use super::{Controller, CurrentRun, Publisher, StageSetup, use_controller, use_run, use_stage_setup};
 use crate::ui::*;

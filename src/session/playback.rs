@@ -4,8 +4,8 @@ mod clock;
 mod speed;
 
 use faultline_model::{Duration, Time};
+use faultline_player::Input;
 use faultline_player::pacing::{Advance, format_approximate};
-use faultline_player::player::Input;
 
 pub use self::clock::start_clock;
 pub use self::speed::Speed;

@@ -45,6 +45,12 @@ impl StageEffects {
         self.remark.set(remark.map(Rc::new));
     }
 
+    /// Shows a remark, at a target if there is one, and speaks it.
+    pub fn show_remark(self, target: Option<faultline_scene::Target>, text: String) {
+        announce(text.clone());
+        self.set_remark(Some(Remark { anchor: target.map(Into::into), text }));
+    }
+
     /// Removes `remark` unless it has been replaced, even by one with the same text.
     pub fn expire_remark(self, remark: &Rc<Remark>) {
         self.remark.maybe_update(|current| current.take_if(|it| Rc::ptr_eq(it, remark)).is_some());

@@ -1,7 +1,7 @@
 //! Keyboard shortcuts. They are disabled while the user is typing, and never override keys that the
 //! focused control handles.
 
-use faultline_player::player::Input;
+use faultline_player::Navigation;
 use leptos::ev::{KeyboardEvent, keydown};
 use wasm_bindgen::JsCast;
 
@@ -152,8 +152,12 @@ impl Shortcuts {
         match key.as_str() {
             " " if focus == FocusKind::Other => self.playback.toggle(),
             "Enter" if focus == FocusKind::Other => click_main_button(),
-            "ArrowLeft" if arrows_available && event.shift_key() => _ = self.controller.send(Input::Back),
-            "ArrowRight" if arrows_available && event.shift_key() => _ = self.controller.send(Input::Next),
+            "ArrowLeft" if arrows_available && event.shift_key() => {
+                _ = self.controller.send(Navigation::Back)
+            }
+            "ArrowRight" if arrows_available && event.shift_key() => {
+                _ = self.controller.send(Navigation::Next)
+            }
             "ArrowLeft" if arrows_available => {
                 self.playback.pause();
                 self.navigator.step_back();

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use faultline_catalog as catalog;
 use faultline_chunk::chunk;
-use faultline_player::player::Input;
+use faultline_player::Navigation;
 
 use super::Heading;
 use super::sheets::Sheet;
@@ -73,7 +73,7 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
             <div class="step-nav">
                 <button
                     type="button" class="btn quiet" aria-label=tr!("Previous step") title=tr!("Previous step")
-                    disabled=move || progress.get().0 == 1 on:click=move |_| _ = controller.send(Input::Back)
+                    disabled=move || progress.get().0 == 1 on:click=move |_| _ = controller.send(Navigation::Back)
                 >
                     {Icon::Back.view()}
                 </button>

@@ -1,6 +1,6 @@
 //! The compact playback controls below the stage in a lesson.
 
-use faultline_player::player::Input;
+use faultline_player::Input;
 use faultline_sim::{InFlightMessage, NodeView};
 
 use crate::session::{

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use faultline_model::NodeId;
-use faultline_player::player::Input;
+use faultline_player::Touch;
 use faultline_scene::{
     Arrangement, Casting, Clocks, Density, Gesture, Layout, Point, Rect, Requirements, Scene, Screen, Tone,
     describe, plan, plan_comparison,
@@ -201,7 +201,7 @@ impl StageContext {
     /// Selects `target` and opens its menu. In a lesson, opens none that would be empty or of no use yet.
     pub fn open_menu(self, target: Target) {
         if !self.mode.shows_details() && !has_actions(self.run, self.setup, &target) {
-            self.controller.send(Input::Explain(target.on_stage()));
+            self.controller.send(Touch::Explain(target.on_stage()));
             return;
         }
         if !self.mode.shows_details() && self.editor.check_unlocked().is_err() {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use faultline_course::moves::OpenMove;
 use faultline_model::{MsgId, NodeId};
-use faultline_player::player::Input;
+use faultline_player::Touch;
 use faultline_scene::{self as scene, Key, Point, Rect};
 use leptos::ev::{self, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use wasm_bindgen::JsCast;
@@ -292,7 +292,7 @@ impl Gestures {
         if let Some(Gesture::Turn(gesture)) = gesture {
             match handles::find(stage, gesture).filter(|_| is_complete) {
                 Some(knob) => handles::activate(stage, &knob),
-                None => _ = stage.controller.send(Input::CancelDrag),
+                None => _ = stage.controller.send(Touch::CancelDrag),
             }
         } else if let Some(Gesture::Flick(id, from)) = gesture.filter(|_| is_complete) {
             flick(stage, id, from, stage.viewport.get().to_picture(self.position(event)));
@@ -330,7 +330,7 @@ fn flick(stage: StageContext, id: MsgId, from: Point, to: Point) {
     let is_closer = |card: Rect| card.center().distance(to) < 0.7 * card.center().distance(from);
     let is_delivery = from.distance(to) < FLICK_PX || receiver.is_some_and(is_closer);
     let gesture = if is_delivery { scene::Gesture::Deliver(id) } else { scene::Gesture::Drop(id) };
-    stage.controller.send(Input::Use(OpenMove { gesture, stop: 0 }));
+    stage.controller.send(Touch::Use(OpenMove { gesture, stop: 0 }));
 }
 
 /// Moves the focused node with the arrow keys while arranging. Returns `false` if the key doesn't apply.

@@ -4,7 +4,7 @@ use std::hash::{Hash, Hasher};
 
 use faultline_course::moves::OpenMove;
 use faultline_model::StableHasher;
-use faultline_player::player::Input;
+use faultline_player::Touch;
 use faultline_scene::{Gesture, Handle, Point};
 use leptos::ev::KeyboardEvent;
 use wasm_bindgen::JsCast;
@@ -34,7 +34,7 @@ pub fn handle_of(stage: StageContext, event: &Event) -> Option<Handle> {
 
 /// Presses a button, or lets go of a knob at its current stop.
 pub fn activate(stage: StageContext, handle: &Handle) {
-    stage.controller.send(Input::Use(OpenMove { gesture: handle.gesture, stop: handle.stop }));
+    stage.controller.send(Touch::Use(OpenMove { gesture: handle.gesture, stop: handle.stop }));
 }
 
 /// Previews a knob at the stop that is nearest to `point`.
@@ -45,7 +45,7 @@ pub fn drag_to(stage: StageContext, gesture: Gesture, point: Point) {
     });
     if let Some(stop) = nearest.filter(|stop| find(stage, gesture).is_some_and(|handle| handle.stop != *stop))
     {
-        stage.controller.send(Input::Drag(OpenMove { gesture, stop }));
+        stage.controller.send(Touch::Drag(OpenMove { gesture, stop }));
     }
 }
 
@@ -60,7 +60,7 @@ pub fn handle_key(stage: StageContext, event: &KeyboardEvent) -> bool {
         "End" => last,
         _ => return false,
     };
-    stage.controller.send(Input::Drag(OpenMove { gesture, stop }));
+    stage.controller.send(Touch::Drag(OpenMove { gesture, stop }));
     true
 }
 

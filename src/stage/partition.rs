@@ -5,7 +5,7 @@ mod line;
 mod list;
 
 use faultline_model::NodeId;
-use faultline_player::player::Input;
+use faultline_player::Touch;
 use faultline_scene::{Gesture, Point, Rect};
 use faultline_sim::Action;
 pub use line::extend;
@@ -39,7 +39,7 @@ pub fn split_along(stage: StageContext, line: &[Point]) {
         groups if handles::find(stage, Gesture::Split).is_some() => {
             stage
                 .controller
-                .send(Input::Split(groups.and_then(|groups| groups.into_iter().next()).unwrap_or_default()));
+                .send(Touch::Split(groups.and_then(|groups| groups.into_iter().next()).unwrap_or_default()));
         }
         Some(groups) => {
             stage.editor.act_or_warn(Action::Partition(groups));

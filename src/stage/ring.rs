@@ -4,7 +4,7 @@
 
 use faultline_course::moves::OpenMove;
 use faultline_model::NodeId;
-use faultline_player::player::Input;
+use faultline_player::Touch;
 use faultline_scene::{Drag, Gesture, Handle, Point};
 use faultline_sim::Action;
 use leptos::ev::KeyboardEvent;
@@ -76,7 +76,7 @@ pub fn drop_member(stage: StageContext) {
     stage.effects.set_drag(None);
     if let Some(Handle { gesture, stops, .. }) = handle(stage, node) {
         let stop = stops.iter().position(|stop| stop.0.unsigned_abs() == position).unwrap_or_default();
-        stage.controller.send(Input::Use(OpenMove { gesture, stop }));
+        stage.controller.send(Touch::Use(OpenMove { gesture, stop }));
     } else if let Some(operation) = operation {
         stage.editor.act_or_warn(Action::Invoke(node, format!("{operation} {position}")));
         stage.playback.play();

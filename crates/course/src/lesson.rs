@@ -32,7 +32,7 @@ pub use scene::{Dial, DialFeedback, LabeledValue, Note, NoteAnchor, OrderingTask
 pub use source::{Provenance, QuotedNumber, Source};
 
 use crate::Labels;
-use crate::prose::{Block, Inline};
+use crate::prose::Block;
 
 /// The maximum number of steps in a lesson.
 pub const MAX_STEPS: usize = 8;

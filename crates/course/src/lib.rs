@@ -28,13 +28,12 @@ pub use compiler::{
 pub use faultline_scene::figure_chunk;
 pub use labels::Labels;
 pub use lesson::{
-    Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine,  
-    Control, DefinedTerm, Dial, DialFeedback, ExperimentSummary, ExtraSeries, FaultMove, Goal, LabeledValue,
-    Lesson, LessonPart,   MAX_STEPS, MAX_WORDS,   Mistake,
-    NodePosition, Note, NoteAnchor, OrderingTask, OutcomeRule,  Panel, Playground, Postmortem,
-    Prediction, Provenance, Puzzle, PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Recap,
-    Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings, Source, Stage, Statistic, Step,
-    StepPane, TimerHandle, Trial, Variant, Verb, XAxis,
+    Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine, Control, DefinedTerm,
+    Dial, DialFeedback, ExperimentSummary, ExtraSeries, FaultMove, Goal, LabeledValue, Lesson, LessonPart,
+    MAX_STEPS, MAX_WORDS, Mistake, NodePosition, Note, NoteAnchor, OrderingTask, OutcomeRule, Panel,
+    Playground, Postmortem, Prediction, Provenance, Puzzle, PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind,
+    QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings, Source,
+    Stage, Statistic, Step, StepPane, TimerHandle, Trial, Variant, Verb, XAxis,
 };
 pub use outline::search::fold_letter;
 pub use outline::{

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use faultline_course::content;
 use faultline_homework::{Answer, Assignment, Gradebook, Item, Submission, grade_puzzle};
-use faultline_player::player::move_keys;
+use faultline_player::moves::move_keys;
 
 const STUDENTS: usize = 200;
 const PUZZLES: usize = 10;

@@ -2,8 +2,8 @@
 
 use faultline_course::{Lesson, Settings};
 use faultline_i18n::{tr, trn};
-use faultline_player::player::{move_keys, move_label, replay_move};
-use faultline_player::runner::prepare_setup;
+use faultline_player::moves::{move_keys, move_label, replay_move};
+use faultline_player::prepare::prepare_setup;
 use faultline_player::task::{Referee, Ruling};
 use faultline_sim::link::MAX_LINK_BYTES;
 

@@ -1,16 +1,59 @@
 //! Plays lessons, and searches their tasks.
+//!
+//! ```text
+//! Input ──► Player ──► the step's activity ──► Context ──► Commands
+//!           (order)    (dial, repair, task…)   (progress, and the run on the stage)
+//! ```
+//!
+//! A *driver* owns the timeline on the stage. It reports the learner's actions, elapsed screen time and each event of
+//! the run to [`Player::update`], and carries out the [`Command`]s that come back. The player has no timers and does no
+//! I/O, so the headless driver in [`rehearsal`] sees exactly what a learner sees on the page.
+//!
+//! Puzzles, incidents and sandboxes are lessons too. A puzzle is a task and its repair, and a sandbox is one playground.
 
 // Many fields are self-explanatory.
 #![allow(missing_docs)]
 
+pub mod activity;
+mod command;
+mod context;
+pub mod demonstration;
+pub mod hands;
+mod input;
+pub mod moves;
 pub mod pacing;
 pub mod pictures;
-pub mod player;
+mod playback;
+mod player;
+pub mod prepare;
+pub mod presenter;
 mod progress;
+mod question;
+pub mod rehearsal;
 mod review;
+mod room;
 pub mod runner;
 pub mod sandbox;
+mod script;
+mod staging;
+mod summary_map;
 pub mod task;
+#[cfg(test)]
+mod tests;
+mod watcher;
 
+pub use command::{Command, Feedback};
+pub use input::{
+    AttemptInput, DialInput, Input, Navigation, PlaygroundInput, QuestionInput, Touch, Transport,
+};
+pub use playback::{Playback, RunId};
+pub use player::{Player, PrimaryAction};
 pub use progress::{GoalCost, LessonProgress, PROGRESS_VERSION, PredictionAnswer, Progress, QuizAnswer};
+pub use question::{Question, Trial};
 pub use review::{REVIEW_INTERVAL_DAYS, Review};
+pub use staging::still_staging;
+pub use summary_map::PlottedRun;
+pub use watcher::{WatchReport, Watcher};
+
+/// The result of anything that executes a lesson's scripts.
+type Result<T = ()> = std::result::Result<T, faultline_course::runs::PrepareError>;

@@ -4,8 +4,10 @@ use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::runs::PrepareError;
 use faultline_course::{Lesson, Rules};
 use faultline_i18n::tr;
-use faultline_scene::{Gesture, Overlay, Scene, describe};
+use faultline_scene::{Gesture, Scene};
 use faultline_sim::Timeline;
+
+use crate::staging::bare_scene;
 
 /// A move that the learner can make.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,12 +19,12 @@ pub struct Move {
     /// The gesture that makes the move.
     pub open: OpenMove,
     /// The faults and requests that the attempt has used once the move is made.
-    pub(super) spent: Spent,
+    pub(crate) spent: Spent,
 }
 
 impl Move {
     /// Returns the move among `moves` that `key` names.
-    pub(super) fn find(moves: &[Move], key: &str) -> Option<Move> {
+    pub(crate) fn find(moves: &[Move], key: &str) -> Option<Move> {
         moves.iter().find(|it| Move::is_named(&it.key, key)).cloned()
     }
 
@@ -36,7 +38,7 @@ impl Move {
     }
 
     /// Applies the move and the events that follow from it to a copy of the run up to the cursor.
-    pub(super) fn apply(&self, timeline: &Timeline, rules: &Rules) -> Result<Timeline, PrepareError> {
+    pub(crate) fn apply(&self, timeline: &Timeline, rules: &Rules) -> Result<Timeline, PrepareError> {
         let mut next = timeline.copy_until(timeline.cursor());
         rules.perform(&mut next, self.open).map_err(|error| PrepareError::Script(error.0))?;
         Ok(next)
@@ -44,7 +46,7 @@ impl Move {
 }
 
 /// Returns the moves that are possible at the cursor, after `last`. They have no labels yet (see [`add_labels`]).
-pub(super) fn available(timeline: &Timeline, rules: &Rules, last: Option<&Move>) -> Vec<Move> {
+pub(crate) fn available(timeline: &Timeline, rules: &Rules, last: Option<&Move>) -> Vec<Move> {
     let (world, spent) = (timeline.world(), last.map(|it| it.spent).unwrap_or_default());
     let to_move = |open: OpenMove| Move {
         key: rules.key(world, open),
@@ -56,7 +58,7 @@ pub(super) fn available(timeline: &Timeline, rules: &Rules, last: Option<&Move>)
 }
 
 /// Labels the moves with the names that `scene` shows. Moves on hidden messages get their key.
-pub(super) fn add_labels(moves: &mut [Move], rules: &Rules, scene: &Scene) {
+pub(crate) fn add_labels(moves: &mut [Move], rules: &Rules, scene: &Scene) {
     let name = |id| scene.node(id).map_or("", |node| node.name.as_str());
     for item in moves {
         let (id, is_delivery) = match item.open.gesture {
@@ -94,10 +96,7 @@ pub(super) fn add_labels(moves: &mut [Move], rules: &Rules, scene: &Scene) {
 pub fn move_label(lesson: &Lesson, step: usize, timeline: &Timeline, key: &str) -> Option<String> {
     let rules = lesson.steps.get(step)?.task.as_ref()?;
     let mut chosen = [Move::find(&available(timeline, rules, None), key)?];
-    let (mut view, casting) = (timeline.world().stage_view(), lesson.casting_at(step));
-    lesson.labels_at(step).apply(&mut view);
-    let scene = describe(&view, casting.figure_in(timeline.world()), &casting, &Overlay::default());
-    add_labels(&mut chosen, rules, &scene);
+    add_labels(&mut chosen, rules, &bare_scene(lesson, step, timeline));
     let [Move { label, .. }] = chosen;
     Some(label)
 }
@@ -112,14 +111,14 @@ pub fn replay_move(timeline: &mut Timeline, rules: &Rules, made: &mut Vec<Move>,
 }
 
 /// Makes the moves that the task at `step` starts with, if any, and returns them with their labels.
-pub(super) fn play_opening(
+pub(crate) fn play_opening(
     lesson: &Lesson,
     step: usize,
     timeline: &mut Timeline,
 ) -> Result<Vec<Move>, PrepareError> {
     let mut made = vec![];
     let Some(rules) = lesson.steps.get(step).and_then(|step| step.task.as_ref()) else { return Ok(made) };
-    for (index, key) in super::move_keys(lesson.opening(step)).into_iter().enumerate() {
+    for (index, key) in move_keys(lesson.opening(step)).into_iter().enumerate() {
         let label = move_label(lesson, step, timeline, key).unwrap_or_default();
         if !replay_move(timeline, rules, &mut made, key) {
             return Err(PrepareError::Script(format!("the opening move `{key}` isn't possible")));
@@ -127,4 +126,9 @@ pub(super) fn play_opening(
         made[index].label = label;
     }
     Ok(made)
+}
+
+/// Returns the lines of `script` that are neither blank nor comments.
+pub fn move_keys(script: &str) -> Vec<&str> {
+    script.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')).collect()
 }

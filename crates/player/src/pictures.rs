@@ -5,7 +5,7 @@ use std::sync::Arc;
 use faultline_course::Lesson;
 use faultline_scene::{Density, Frame, Item, Key, Screen};
 
-use crate::player::{Still, closing_still, rehearse};
+use crate::rehearsal::{Still, closing_still, rehearse};
 
 /// The screen that a picture is laid out for, before it's cropped.
 const SCREEN: Screen = Screen::new(480.0, 340.0, Density::Lesson);

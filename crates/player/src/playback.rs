@@ -2,349 +2,321 @@
 
 use std::sync::Arc;
 
-use faultline_course::runs::PrepareError;
-use faultline_course::{Note, Step, plain_text};
-use faultline_i18n::tr;
+use faultline_catalog as catalog;
+use faultline_course::{Note, Step};
 use faultline_model::{Cast, Time};
 use faultline_scene::Scene;
-use faultline_sim::{ActionCounts, Lookahead, Moment, Timeline};
+use faultline_sim::{Action, ActionCounts, Intervention, Lookahead, Moment, Run, Timeline};
 
-use super::{Command, Player, PlottedRun, RunId};
-use crate::GoalCost;
 use crate::pacing::{Advance, Pacing, Playhead, reading_ms};
-use crate::runner::{Phase, Watcher};
+use crate::{Command, WatchReport, Watcher};
 
 /// The maximum number of events to replay after a seek in order to work out which notes are visible.
 const MAX_REPLAYED_EVENTS: u32 = 2_000;
 /// The maximum number of events that a playground replays after a seek in order to follow its dares.
 const MAX_REPLAYED_DARE_EVENTS: u32 = 500;
-/// The number of events that a playground can always rewind: a few minutes of the busiest one.
-pub(super) const REWIND_EVENTS: u32 = 32_768;
-/// The number of events that a playground forgets at once. The workbench has to start over each time.
-pub(super) const FORGOTTEN_EVENTS: u32 = 8_192;
 /// The maximum number of events to run for hidden messages before an attempt is considered over.
 const MAX_HIDDEN_EVENTS: u32 = 200;
 /// Long enough to see the last change of a run before the stage is divided.
 const COMPARISON_DELAY_MS: f64 = 900.0;
 
+/// The origin of the run on the stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RunId {
+    /// The step's own run.
+    Main,
+    /// The setup of a choice that hasn't been made yet.
+    Preview,
+    /// The run for the dial value with this index.
+    Dial(usize),
+    /// The run in which the system with this repair, a dial value, fails to do its job. It follows that value's run.
+    Job(usize),
+    /// The follow-up run with this index.
+    FollowUp(usize),
+    /// The learner's attempt at the goals.
+    Attempt,
+    /// A scripted attempt, which doesn't count toward the learner's progress.
+    Demonstration,
+    /// A run that tests an answer.
+    Trial,
+    /// The run of a quiz question.
+    Quiz,
+    /// A run from a link or a file. It `is_changed` if it departs from the step's own run.
+    Linked { is_changed: bool },
+}
+
+/// The way in which time passes in a run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TimeFlow {
+    /// The run plays to its outcome, and stands still while a note is read.
+    Scripted,
+    /// Time stands still between the moves of a task.
+    TurnBased,
+    /// A playground keeps running.
+    Continuous,
+}
+
+/// The position in screen time, which is lost when the cursor jumps.
+#[derive(Clone, Default)]
+pub(crate) struct Animation {
+    pub playhead: Playhead,
+    /// The remaining screen time for reading, during which the run stands still.
+    pub hold_ms: f64,
+    /// Whether playback has just reached its end and is waiting for the last note to be read.
+    pub is_ending: bool,
+    /// The cursor position at which the current beat ends, if messages arrive in it.
+    beat_end: Option<u32>,
+}
+
+/// The effect of an input on playback.
+pub(crate) enum Motion {
+    /// Playback goes on, after this command if there is one.
+    Continue(Option<Command>),
+    /// The run has been seen to its end.
+    Finish,
+}
+
 /// The state of one run on the stage.
 #[derive(Clone)]
-pub(super) struct Playback {
+pub struct Playback {
     pub id: RunId,
-    /// The cast at the start of the run.
-    pub cast: Cast,
     /// The virtual time at which the visible part of the run starts.
     pub start_time: Time,
     /// The cursor position at which playback stops: the outcome, or the next decision in a task.
     pub end: Option<u32>,
     /// Whether playback has reached `end` at least once.
     pub has_finished: bool,
-    /// Whether playback has just reached `end` and is waiting for the last note to be read.
-    pub is_ending: bool,
-    /// The remaining screen time for reading, during which the run stands still.
-    pub hold_ms: f64,
-    /// The cursor position at which the current beat ends, if messages arrive in it.
-    beat_end: Option<u32>,
+    /// The cast at the start of the run.
+    pub(crate) cast: Cast,
+    pub(crate) pacing: Pacing,
+    pub(crate) animation: Animation,
+    pub(crate) watcher: Watcher,
+    pub(crate) notes: Vec<Note>,
+    /// The goals and mistakes that are waiting for a verdict.
+    pub(crate) unjudged: WatchReport,
+    /// The final scene of an earlier run that stays beside this one.
+    pub(crate) previous: Option<Arc<Scene>>,
+    flow: TimeFlow,
     /// The last known cursor position.
     cursor: u32,
-    pub pacing: Pacing,
-    pub playhead: Playhead,
-    pub watcher: Watcher,
-    pub notes: Vec<Note>,
-    /// Whether the run meets the dial's goal.
-    pub meets_dial_goal: bool,
-    /// The goals that were met since the last verdict.
-    pub goals_met: Vec<(String, GoalCost)>,
-    /// The length of the run that last earned a goal. In a task, that includes the rest of the move.
-    pub winning_length: Option<u32>,
-    /// The first mistake since the last verdict, as the index of the goal and of its mistake.
-    pub mistake: Option<(usize, usize)>,
-    /// The final scene of an earlier run that stays beside this one.
-    pub previous: Option<Arc<Scene>>,
 }
 
 impl Playback {
     /// Starts following `timeline` at its cursor.
-    pub fn new(
+    pub(crate) fn new(
         id: RunId,
         timeline: &Timeline,
         notes: Vec<Note>,
-        step: Option<&Step>,
+        step: &Step,
         pacing: Pacing,
     ) -> Playback {
-        let goals = step.map_or(&[][..], |step| &step.goals);
-        let mut watcher = Watcher::new(&notes, goals, timeline);
-        if step.is_some_and(|step| step.playground.is_some()) {
-            watcher.limit_replay(MAX_REPLAYED_DARE_EVENTS);
-        }
+        let mut watcher = Watcher::new(&notes, &step.goals, timeline);
         let counts = ActionCounts::at_cursor(timeline);
         let moment = Moment::new(timeline.world(), &counts);
-        for condition in step.iter().flat_map(|step| &step.outcome).filter_map(|rule| rule.when.as_ref()) {
+        for condition in step.outcome.iter().filter_map(|rule| rule.when.as_ref()) {
             watcher.track(condition, &moment);
         }
+        let flow = if step.playground.is_some() {
+            watcher.limit_replay(MAX_REPLAYED_DARE_EVENTS);
+            TimeFlow::Continuous
+        } else if id == RunId::Attempt {
+            TimeFlow::TurnBased
+        } else {
+            TimeFlow::Scripted
+        };
         Playback {
             id,
-            cast: timeline.world().cast().clone(),
             start_time: timeline.world().now(),
             end: None,
             has_finished: false,
-            is_ending: false,
-            hold_ms: 0.0,
-            beat_end: None,
-            cursor: timeline.cursor(),
+            cast: timeline.world().cast().clone(),
             pacing,
-            playhead: Playhead::default(),
+            animation: Animation::default(),
             watcher,
             notes,
-            meets_dial_goal: false,
-            goals_met: vec![],
-            winning_length: None,
-            mistake: None,
+            unjudged: WatchReport::default(),
             previous: None,
+            flow,
+            cursor: timeline.cursor(),
         }
+    }
+
+    /// Returns the cursor position at which the visible part of the run starts.
+    pub fn start(&self) -> u32 {
+        self.watcher.start()
+    }
+
+    /// Returns the number of events from the start to the end, or 0 if there is no end.
+    pub(crate) fn event_count(&self) -> u32 {
+        self.end.map_or(0, |end| end.saturating_sub(self.start()))
     }
 
     pub fn is_at_end(&self, timeline: &Timeline) -> bool {
         self.end.is_some_and(|end| timeline.cursor() >= end)
     }
 
+    /// Returns a value that changes whenever a tick changes the staging without running an event.
+    pub fn animation_state(&self, timeline: &Timeline) -> (usize, bool, bool) {
+        let Animation { playhead, hold_ms, .. } = &self.animation;
+        (playhead.arriving().len(), playhead.is_past(timeline.world().now()), *hold_ms > 0.0)
+    }
+
     /// Returns the screen time for which the outcome has the stage to itself before it's compared with
     /// [`Playback::previous`]. Streaming runs are compared throughout.
-    pub fn comparison_delay_ms(&self) -> f64 {
+    pub(crate) fn comparison_delay_ms(&self) -> f64 {
         if self.previous.is_some() && !self.pacing.labels.is_streaming() { COMPARISON_DELAY_MS } else { 0.0 }
     }
 
-    fn is_finishing(&self, timeline: &Timeline) -> bool {
-        self.is_at_end(timeline) && (self.is_ending || !self.has_finished)
+    /// Speeds the run up so that it reaches position `end` within `total_ms`, including the time to read its notes.
+    pub(crate) fn fit_into(&mut self, total_ms: f64, timeline: &mut Timeline, end: u32) {
+        let (start, mut watcher, mut reading_ms) = (timeline.cursor(), self.watcher.clone(), 0.0);
+        while !self.notes.is_empty() && timeline.cursor() < end && timeline.step().is_some() {
+            let notes = watcher.observe(timeline).notes;
+            reading_ms += notes.iter().fold(0.0, |ms, &note| add_reading_time(ms, &self.notes[note].text));
+        }
+        timeline.seek(start);
+        self.pacing.limit_to(total_ms - reading_ms, timeline, end);
     }
 
-    /// Catches up if the cursor has jumped. With `keeps_verdicts`, skipped goals and mistakes still count.
-    fn follow_cursor(&mut self, timeline: &Timeline, keeps_verdicts: bool) {
+    /// Catches up if the cursor has jumped.
+    pub(crate) fn seek(&mut self, timeline: &Timeline) -> Motion {
         let cursor = timeline.cursor();
         if std::mem::replace(&mut self.cursor, cursor) != cursor {
-            self.restart_clock();
+            self.animation = Animation::default();
         }
-        // A move must be judged however long it is.
-        let is_cheap = cursor <= MAX_REPLAYED_EVENTS.max(self.watcher.start());
-        if (is_cheap || keeps_verdicts) && !self.watcher.is_current(timeline) {
-            let report = self.watcher.observe(timeline);
-            if keeps_verdicts {
-                self.mistake = self.mistake.or(report.mistakes.first().copied());
-                self.goals_met.extend(report.goals);
+        if !self.watcher.is_current(timeline) {
+            if self.flow == TimeFlow::TurnBased {
+                // A move must be judged, however long it is and even if it was skipped.
+                self.unjudged.append(self.watcher.observe(timeline));
+            } else if cursor <= MAX_REPLAYED_EVENTS.max(self.start()) {
+                self.watcher.observe(timeline);
             }
         }
+        let is_finishing = self.is_at_end(timeline) && (self.animation.is_ending || !self.has_finished);
+        if is_finishing { Motion::Finish } else { Motion::Continue(None) }
     }
 
-    /// Forgets the playback position after a jump.
-    pub fn restart_clock(&mut self) {
-        (self.playhead, self.hold_ms, self.is_ending) = (Playhead::default(), 0.0, false);
-    }
-}
-
-/// Adds the time to read `text` to `hold_ms`. Simultaneous notes share it: the shorter time counts half.
-pub(super) fn add_reading_time(hold_ms: f64, text: &str) -> f64 {
-    let ms = reading_ms(text);
-    hold_ms.max(ms) + hold_ms.min(ms) / 2.0
-}
-
-impl Player {
-    /// Returns the cursor position and virtual time at which the visible part of the run starts.
-    pub fn start(&self) -> Option<(u32, Time)> {
-        self.playback.as_ref().map(|playback| (playback.watcher.start(), playback.start_time))
-    }
-
-    /// Returns the cursor position at which playback stops, if there is one.
-    pub fn end(&self) -> Option<u32> {
-        self.playback.as_ref()?.end
-    }
-
-    /// Returns a value that changes whenever a tick changes the staging without running an event.
-    pub fn animation_state(&self, timeline: &Timeline) -> Option<(usize, bool, bool)> {
-        let Playback { playhead, hold_ms, .. } = self.playback.as_ref()?;
-        Some((playhead.arriving().len(), playhead.is_past(timeline.world().now()), *hold_ms > 0.0))
-    }
-
-    pub(super) fn tick(&mut self, delta_ms: f64, timeline: &Timeline) -> Result<(), PrepareError> {
-        let is_task = self.is_task();
-        let Some(playback) = &mut self.playback else {
-            self.commands.push(Command::Pause);
-            return Ok(());
+    /// Lets `delta_ms` of screen time pass.
+    pub(crate) fn tick(&mut self, delta_ms: f64, timeline: &Timeline) -> Motion {
+        let motion = self.seek(timeline);
+        if self.animation.hold_ms > 0.0 {
+            self.animation.hold_ms = (self.animation.hold_ms - delta_ms).max(0.0);
+            return Motion::Continue(None);
+        }
+        if matches!(motion, Motion::Finish) {
+            return motion;
+        }
+        if self.flow == TimeFlow::TurnBased && self.is_at_end(timeline) {
+            return Motion::Continue(Some(Command::Pause));
+        }
+        let has_arrivals = !self.animation.playhead.arriving().is_empty();
+        let Some(advance) = self.animation.playhead.tick(&self.pacing, timeline, delta_ms) else {
+            return self.skip_hidden_events(timeline);
         };
-        playback.follow_cursor(timeline, is_task);
-        if playback.hold_ms > 0.0 {
-            playback.hold_ms = (playback.hold_ms - delta_ms).max(0.0);
-            return Ok(());
-        }
-        if playback.is_finishing(timeline) {
-            return self.finish(timeline);
-        }
-        if is_task && playback.is_at_end(timeline) {
-            self.commands.push(Command::Pause);
-            return Ok(());
-        }
-        let has_arrivals = !playback.playhead.arriving().is_empty();
-        if let Some(advance) = playback.playhead.tick(&playback.pacing, timeline, delta_ms) {
-            playback.beat_end = advance.limit.filter(|_| has_arrivals);
-            self.commands.push(Command::Advance(advance));
-            return Ok(());
-        }
-        // Nothing visible is left, so the remaining events take no screen time.
-        let limit = match self.end() {
+        self.animation.beat_end = advance.limit.filter(|_| has_arrivals);
+        Motion::Continue(Some(Command::Advance(advance)))
+    }
+
+    /// Runs the events that remain once nothing visible is left. They take no screen time.
+    fn skip_hidden_events(&self, timeline: &Timeline) -> Motion {
+        let limit = match self.end {
             Some(end) if end > timeline.cursor() => end,
-            _ if self.has_acted(timeline) => hidden_messages_end(timeline),
+            _ if self.undo_point(timeline).is_some() => hidden_messages_end(timeline),
             _ => timeline.cursor(),
         };
         match Lookahead::new(timeline).next_due().filter(|_| limit > timeline.cursor()) {
             Some(due) => {
-                let last = timeline.event(limit).map_or(due, |event| event.at);
-                let advance =
-                    Advance { time_us: last.0 as f64, limit: Some(limit), is_last: true, skipped: None };
-                self.commands.push(Command::Advance(advance));
+                let time = timeline.event(limit).map_or(due, |event| event.at);
+                Motion::Continue(Some(jump_to(time, limit)))
             }
             // A playground waits for the learner's next request.
-            None if self.playground().is_some() && self.end().is_none() => {}
-            None => return self.finish(timeline),
+            None if self.id == RunId::Attempt && self.end.is_none() => Motion::Continue(None),
+            None => Motion::Finish,
         }
-        Ok(())
     }
 
-    /// Handles the event at the cursor.
-    pub(super) fn observe(&mut self, timeline: &Timeline, is_guided: bool) -> Result<(), PrepareError> {
-        let has_playground = self.step().is_some_and(|step| step.playground.is_some());
-        let (is_task, is_judged) = (self.is_task(), self.is_judged());
-        let Some(playback) = &mut self.playback else { return Ok(()) };
-        let cursor = timeline.cursor();
-        playback.cursor = cursor;
-        if has_playground && cursor - timeline.start() >= REWIND_EVENTS + FORGOTTEN_EVENTS {
-            self.commands.push(Command::Forget(cursor - REWIND_EVENTS));
-        }
-        let is_new = cursor == timeline.len();
-        let report = playback.watcher.observe(timeline);
-        let is_by_hand = is_new && timeline.action_at(cursor).is_some() && !timeline.is_planned(cursor);
-        if is_task && is_new && playback.end != Some(cursor) {
-            // The workbench can change a task's run behind the player's back.
-            self.visit.moves_made.retain(|(_, before)| *before < cursor);
-            self.visit.is_off_track = true;
-            (playback.end, playback.has_finished, self.visit.result) = (Some(cursor), false, None);
-        } else if !is_task && is_by_hand && playback.id == RunId::Attempt && playback.end != Some(cursor) {
-            (playback.end, playback.is_ending) = (None, false);
-            self.visit.result.take_if(|result| result.is_err());
-        }
+    /// Takes in the event at the cursor. Call [`Playback::after_event`] once the step has had its say.
+    pub(crate) fn observe(&mut self, timeline: &Timeline, is_guided: bool) -> WatchReport {
+        self.cursor = timeline.cursor();
+        let report = self.watcher.observe(timeline);
         if !is_guided {
-            playback.restart_clock();
+            self.animation = Animation::default();
+        } else if self.flow != TimeFlow::Continuous {
+            let texts = report.notes.iter().map(|&note| self.notes[note].text.as_str());
+            self.animation.hold_ms = texts.fold(self.animation.hold_ms, add_reading_time);
         }
-        for note in report.notes.iter().filter_map(|&note| playback.notes.get(note)) {
-            if !note.text.is_empty() {
-                self.commands.push(Command::Announce(note.text.clone()));
-            }
-            if is_guided && !has_playground {
-                playback.hold_ms = add_reading_time(playback.hold_ms, &note.text);
-            }
-        }
-        if is_judged && has_playground {
-            // The system keeps running, so a dare gets its verdict at once.
-            let step = &self.lesson.steps[self.runner.step_index()];
-            for (id, cost) in report.goals {
-                let goal = step.goals.iter().find(|goal| goal.id == id);
-                if playback.id == RunId::Demonstration {
-                    playback.goals_met.push((id, cost));
-                } else if let Some(goal) = goal.filter(|_| self.runner.complete_goal(&id, cost)) {
-                    let text = tr!("Done. {verdict}", verdict = plain_text(&goal.explanation));
-                    self.commands.extend([Command::Celebrate, Command::Conclude(text)]);
-                }
-            }
-        } else if is_judged {
-            let mistake = report.mistakes.first().copied();
-            let is_first = |(goal, _): &(String, GoalCost)| self.runner.goal_cost(goal).is_none();
-            if is_task && !report.goals.is_empty() {
-                playback.winning_length = playback.end.or(Some(cursor));
-                self.visit.earned.extend(report.goals.iter().cloned());
-                self.commands.push(Command::Save);
-            } else if !is_task && (mistake.is_some() || report.goals.iter().any(is_first)) {
-                // A move plays out first, but a demonstration ends at once.
-                playback.end = Some(cursor);
-            }
-            playback.mistake = playback.mistake.or(mistake);
-            playback.goals_met.extend(report.goals);
-        }
-        if playback.end == Some(cursor) {
-            playback.is_ending = true;
+        report
+    }
+
+    /// Decides whether playback stops at the event that was just observed.
+    pub(crate) fn after_event(&mut self, is_guided: bool) -> Motion {
+        if self.end == Some(self.cursor) {
             if !is_guided {
-                return self.finish(timeline);
+                return Motion::Finish;
             }
-            playback.hold_ms += playback.comparison_delay_ms();
+            self.animation.is_ending = true;
+            self.animation.hold_ms += self.comparison_delay_ms();
         }
+        let Animation { playhead, hold_ms, is_ending, beat_end } = &mut self.animation;
         // Messages that share a beat all arrive before a note holds playback.
-        let is_mid_beat = !playback.is_ending && playback.beat_end.is_some_and(|end| cursor < end);
-        if is_guided && (playback.is_ending || playback.hold_ms > 0.0 && !is_mid_beat) {
-            playback.playhead.interrupt();
-            self.commands.push(Command::Yield);
+        let is_mid_beat = beat_end.is_some_and(|end| self.cursor < end);
+        let stops = *is_ending || *hold_ms > 0.0 && !is_mid_beat;
+        if stops {
+            playhead.interrupt();
         }
-        Ok(())
+        Motion::Continue(stops.then_some(Command::Yield))
     }
 
-    pub(super) fn seek(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
-        let is_task = self.is_task();
-        let Some(playback) = &mut self.playback else { return Ok(()) };
-        playback.follow_cursor(timeline, is_task);
-        if playback.is_finishing(timeline) { self.finish(timeline) } else { Ok(()) }
-    }
-
-    pub(super) fn skip_ahead(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
-        match self.end().map_or(0, |end| end.saturating_sub(timeline.cursor())) {
-            0 => return self.finish(timeline),
-            count => self.commands.extend([Command::Pause, Command::Step(count)]),
+    /// Returns the position and time just before the learner's last intervention in an attempt, unless it's too old to undo.
+    pub(crate) fn undo_point(&self, timeline: &Timeline) -> Option<(u32, Time)> {
+        let is_by_hand =
+            |it: &&Intervention| it.after < timeline.cursor() && !timeline.is_planned(it.after + 1);
+        let last = timeline.interventions().iter().rfind(is_by_hand)?;
+        if self.id != RunId::Attempt || last.after < self.start().max(timeline.start()) {
+            return None;
         }
-        Ok(())
-    }
-
-    /// Ends playback of the run, and moves the lesson on the first time.
-    fn finish(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
-        self.commands.push(Command::Pause);
-        if let Some(option) = self.pending_job() {
-            return self.play_job(option);
-        }
-        let Some(playback) = &mut self.playback else { return Ok(()) };
-        playback.restart_clock();
-        let (id, meets_goal) = (playback.id, playback.meets_dial_goal);
-        let is_first = !std::mem::replace(&mut playback.has_finished, true);
-        self.plot(timeline);
-        if id == RunId::Demonstration || self.judge(timeline) || !is_first {
-            return Ok(());
-        }
-        match id {
-            RunId::Main | RunId::FollowUp(_) if self.runner.phase() > Phase::Predict => {
-                let is_watching = self.runner.phase() == Phase::Watch;
-                if is_watching && self.next_follow_up().is_none() {
-                    self.runner.finish(Phase::Watch);
-                }
-                if is_watching || id != RunId::Main {
-                    self.conclude();
-                }
+        // Cutting or healing a link takes one intervention per direction.
+        let is_second_half = match (&last.action, timeline.action_at(last.after)) {
+            (Action::Cut(a, b), Some(Action::Cut(c, d))) | (Action::Heal(a, b), Some(Action::Heal(c, d))) => {
+                (a, b) == (d, c) && last.after > self.start()
             }
-            RunId::Dial(value) | RunId::Job(value) => self.finish_dial(value, meets_goal, timeline),
-            _ => {}
-        }
-        Ok(())
+            _ => false,
+        };
+        Some((last.after - u32::from(is_second_half), last.at))
     }
 
-    /// Records the run for the summary map, replacing an earlier try.
-    fn plot(&mut self, timeline: &Timeline) {
-        let (Some(step), Some(playback)) = (self.step(), &self.playback) else { return };
-        let index = match playback.id {
-            RunId::Main => 0,
-            RunId::FollowUp(index) => index + 1,
-            RunId::Dial(value) | RunId::Job(value) => value,
-            RunId::Attempt => step.summary_labels.len().saturating_sub(1),
-            _ => return,
-        };
-        let Some(name) = step.summary_labels.get(index).cloned() else { return };
-        let position = (self.runner.step_index(), index);
-        let run =
-            PlottedRun { position, name, operations: timeline.world().history(), since: playback.start_time };
-        self.plotted.retain(|other| other.position != position);
-        self.plotted.insert(self.plotted.partition_point(|other| other.position < position), run);
+    /// Follows a copy of the first `length` events of `timeline`, and returns that copy.
+    pub(crate) fn truncate(&mut self, timeline: &Timeline, length: u32) -> Timeline {
+        let earlier = timeline.copy_until(length);
+        self.watcher.observe(&earlier);
+        (self.end, self.animation, self.unjudged) = Default::default();
+        earlier
     }
+}
+
+/// A run that has been set aside. Only its inputs are kept.
+pub(crate) struct SavedRun {
+    pub inputs: Run,
+    pub playback: Playback,
+}
+
+impl SavedRun {
+    /// Replays the run. Returns `None` if that fails.
+    pub fn restore(self) -> Option<(Playback, Timeline)> {
+        let timeline = Timeline::restore(&self.inputs, catalog::build(&self.inputs.scenario).ok()?).ok()?;
+        Some((self.playback, timeline))
+    }
+}
+
+/// Returns the command that moves the displayed time to `time` at once, without going past position `limit`.
+pub(crate) fn jump_to(time: Time, limit: u32) -> Command {
+    Command::Advance(Advance { time_us: time.0 as f64, limit: Some(limit), is_last: true, skipped: None })
+}
+
+/// Adds the time to read `text` to `hold_ms`. Simultaneous notes share it: the shorter time counts half.
+fn add_reading_time(hold_ms: f64, text: &str) -> f64 {
+    let ms = reading_ms(text);
+    hold_ms.max(ms) + hold_ms.min(ms) / 2.0
 }
 
 /// Returns the cursor position at which no more messages are moving, or the cursor if there is no such

@@ -6,7 +6,8 @@ use faultline_i18n::tr;
 use faultline_sim::script::FailureReason;
 use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Scenario, Script, Timeline};
 
-use super::Watcher;
+use crate::Watcher;
+use crate::moves::{move_keys, play_opening, replay_move};
 
 /// A run that was executed in advance, with the cursor at the learner's starting point.
 pub struct PreparedRun {
@@ -114,7 +115,7 @@ pub fn dry_run(lesson: &Lesson, step: usize) -> Vec<PrepareError> {
             watcher.observe(&timeline);
         }
     };
-    let runs = main_runs.into_iter().chain(crate::player::alternative_runs(lesson, step));
+    let runs = main_runs.into_iter().chain(alternative_runs(lesson, step));
     runs.filter_map(|run| run.map(watch).err()).collect()
 }
 
@@ -161,4 +162,90 @@ fn run_scripts(scenario: Scenario, scripts: &[&str]) -> Result<TrialResult, Prep
         }
     }
     Ok(TrialResult { timeline, failure: None })
+}
+
+/// Lazily prepares a step's runs other than its own: the dial values, the follow-ups and the goals' scripts.
+pub(crate) fn alternative_runs(
+    lesson: &Lesson,
+    index: usize,
+) -> impl Iterator<Item = Result<PreparedRun, PrepareError>> {
+    let step = &lesson.steps[index];
+    let mut scripts = vec![];
+    for goal in &step.goals {
+        scripts.extend([&goal.solution, &goal.wrong_path].into_iter().filter(|script| !script.is_empty()));
+        scripts.extend(goal.mistakes.iter().map(|mistake| &mistake.script));
+    }
+    let first_follow_up = step.dial.as_ref().map_or(0, |dial| dial.values.len());
+    let first_script = first_follow_up + step.follow_ups.len();
+    (0..first_script + scripts.len()).filter_map(move |run| {
+        if run >= first_script {
+            Some(prepare_attempt(lesson, index, scripts[run - first_script]))
+        } else if run >= first_follow_up {
+            Some(prepare_follow_up(lesson, index, run - first_follow_up, &[], None))
+        } else {
+            // A slider's last value usually needs the most room, so it comes first.
+            Some(prepare_dial(lesson, index, first_follow_up - 1 - run)?.map(|(run, _)| run))
+        }
+    })
+}
+
+/// Prepares a scripted attempt at the step's goals. In a task, `script` lists the keys of the moves.
+pub(crate) fn prepare_attempt(
+    lesson: &Lesson,
+    step: usize,
+    script: &str,
+) -> Result<PreparedRun, PrepareError> {
+    let mut run = prepare_setup(lesson, step, &Settings::default())?;
+    let mut made = play_opening(lesson, step, &mut run.timeline)?;
+    let start = run.timeline.cursor();
+    match lesson.steps.get(step).and_then(|step| step.task.as_ref()) {
+        Some(rules) => {
+            move_keys(script)
+                .into_iter()
+                .for_each(|key| _ = replay_move(&mut run.timeline, rules, &mut made, key));
+        }
+        None => run_script(&mut run.timeline, script)?,
+    }
+    run.outcome = Some(run.timeline.cursor());
+    run.timeline.seek(start);
+    Ok(run)
+}
+
+/// Prepares the follow-up run at `index`, given the keys of the learner's moves and the dial value they chose.
+/// If `keys` is empty, the step's solution is replayed instead.
+pub(crate) fn prepare_follow_up(
+    lesson: &Lesson,
+    step: usize,
+    index: usize,
+    keys: &[&str],
+    value: Option<usize>,
+) -> Result<PreparedRun, PrepareError> {
+    let content = &lesson.steps[step];
+    let follow_up = &content.follow_ups[index];
+    let solution = content.goals.first().map(|goal| goal.solution.as_str());
+    let own_moves = keys.join("\n");
+    let attempt = if keys.is_empty() { solution } else { Some(own_moves.as_str()) };
+    let mut timeline = if follow_up.continues {
+        let chosen =
+            value.filter(|_| !content.has_script()).and_then(|value| prepare_dial(lesson, step, value));
+        let mut earlier = match (index.checked_sub(1), attempt, chosen) {
+            (Some(previous), ..) => prepare_follow_up(lesson, step, previous, keys, value)?,
+            (None, Some(script), _) => prepare_attempt(lesson, step, script)?,
+            (None, None, Some(run)) => run?.0,
+            (None, None, None) => prepare_step(lesson, step, &Settings::default())?,
+        };
+        earlier.timeline.seek(earlier.timeline.len());
+        run_script(&mut earlier.timeline, &follow_up.setup)?;
+        earlier.timeline
+    } else {
+        let (settings, setup) = lesson.scene_setup(step, follow_up);
+        let mut timeline = new_timeline(lesson.scenario(&settings))?;
+        run_script(&mut timeline, setup)?;
+        timeline
+    };
+    let start = timeline.cursor();
+    run_script(&mut timeline, &follow_up.script)?;
+    let outcome = Some(timeline.cursor());
+    timeline.seek(start);
+    Ok(PreparedRun { timeline, outcome, notes: follow_up.notes.clone() })
 }

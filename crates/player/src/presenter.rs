@@ -6,16 +6,19 @@
 //!
 //! This is separate from [`Player::update`] so that only pages that present a lesson download it.
 
-use faultline_catalog as catalog;
-use faultline_course::runs::PrepareError;
 use faultline_course::{Goal, Lesson, Step};
-use faultline_sim::{Run, Timeline};
+use faultline_sim::Timeline;
 
-use super::playback::Playback;
-use super::runs::{move_keys, prepare_attempt};
-use super::{Command, Input, Move, Player, PrimaryAction, RunId, Transport, Visit};
-use crate::LessonProgress;
-use crate::runner::{LessonRunner, Phase, Screen, find_outcome};
+use crate::activity::{Activity, OrderingState};
+use crate::demonstration::dial_order;
+use crate::moves::{Move, move_keys};
+use crate::playback::{Animation, SavedRun};
+use crate::prepare::{find_outcome, prepare_attempt};
+use crate::runner::{LessonRunner, Phase, Screen};
+use crate::{
+    AttemptInput, Command, DialInput, Input, LessonProgress, Navigation, Player, PrimaryAction, Result,
+    RunId, Transport,
+};
 
 /// One screen of a presentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -122,9 +125,8 @@ impl SlideState {
 struct Snapshot {
     state: SlideState,
     runner: LessonRunner,
-    visit: Visit,
-    /// The run on the stage. Only its inputs are kept, and it's replayed when it's restored.
-    run: Option<(Run, Playback)>,
+    activity: Activity,
+    run: Option<SavedRun>,
 }
 
 /// A presentation in progress. It steers a [`Player`], whose driver carries out the returned commands.
@@ -136,13 +138,13 @@ pub struct Presenter {
 impl Presenter {
     /// Starts presenting at the player's screen. The player forgets its answers, which would give outcomes away.
     pub fn start(player: &mut Player) -> (Presenter, Vec<Command>) {
-        let slide = match player.runner.screen() {
+        let slide = match player.cx.runner.screen() {
             Screen::Step(step) => Slide::Step(step),
             Screen::End => Slide::Takeaway,
         };
         let mut presenter = Presenter { state: SlideState::new(slide), history: vec![] };
         let result = presenter.open(slide, player);
-        (presenter, player.take_commands(result))
+        (presenter, player.cx.take_commands(result))
     }
 
     pub fn state(&self) -> &SlideState {
@@ -152,10 +154,10 @@ impl Presenter {
     /// Marks the class's answer to the open question, or clears it if it's already marked. Returns `false` if
     /// no open question has such an option.
     pub fn vote(&mut self, option: usize, player: &Player) -> bool {
-        let count = match (self.state.slide, player.step(), player.runner.phase()) {
-            (Slide::Quiz(index), ..) if !self.state.is_revealed => player.lesson.quiz[index].options.len(),
-            (Slide::Step(_), Some(Step { prediction: Some(it), .. }), Phase::Predict) => it.options.len(),
-            (Slide::Step(_), Some(Step { dial: Some(dial), .. }), Phase::Adjust) if dial.buttons => {
+        let count = match (self.state.slide, player.cx.step(), player.cx.runner.phase()) {
+            (Slide::Quiz(index), ..) if !self.state.is_revealed => player.cx.lesson.quiz[index].options.len(),
+            (Slide::Step(_), Step { prediction: Some(it), .. }, Phase::Predict) => it.options.len(),
+            (Slide::Step(_), Step { dial: Some(dial), .. }, Phase::Adjust) if dial.buttons => {
                 dial.values.len() + usize::from(!dial.no_solution_label.is_empty())
             }
             _ => 0,
@@ -180,8 +182,8 @@ impl Presenter {
 
     /// Returns the next beat of a paused step, or `None` if the step is over.
     fn step_beat(&self, player: &Player, timeline: &Timeline) -> Option<Beat> {
-        let (step, playback) = (player.step()?, player.playback.as_ref()?);
-        match (player.runner.phase(), player.primary_action(Transport::Paused)) {
+        let (step, playback) = (player.cx.step(), player.run()?);
+        match (player.cx.runner.phase(), player.primary_action(Transport::Paused)) {
             (Phase::Predict, _) => Some(Beat::Reveal),
             (_, Some(PrimaryAction::FollowUp(index))) => Some(Beat::FollowUp(index)),
             (_, Some(PrimaryAction::Watch)) => Some(Beat::Watch),
@@ -189,8 +191,10 @@ impl Presenter {
             (Phase::Solve, _) if playback.end.is_some() && !playback.is_at_end(timeline) => Some(Beat::Watch),
             (Phase::Adjust, _) => {
                 let count = step.dial.as_ref().map_or(0, |dial| dial.values.len());
-                let mut values = self.state.vote.into_iter().chain(player.dial_order());
-                let untried = values.find(|&value| value < count && player.dial_result(value).is_none());
+                let mut values = self.state.vote.into_iter().chain(dial_order(&player.cx));
+                let untried = values.find(|&value| {
+                    value < count && player.activity.dial().is_some_and(|it| it.result(value).is_none())
+                });
                 Some(untried.map_or(Beat::Solve, Beat::Try))
             }
             (Phase::Solve, _) => self.goal_beat(player, open_goal(player)?),
@@ -200,17 +204,16 @@ impl Presenter {
 
     /// Returns the next beat of a goal's solution, or `None` if the solution fails, as it may in a draft.
     fn goal_beat(&self, player: &Player, goal: &Goal) -> Option<Beat> {
-        if player.step()?.task.is_none() {
-            return (self.state.solutions < player.step()?.goals.len()).then_some(Beat::Solve);
+        if player.cx.step().task.is_none() {
+            return (self.state.solutions < player.cx.step().goals.len()).then_some(Beat::Solve);
         }
-        let (solution, made) = (move_keys(&goal.solution), &player.visit.moves_made);
-        let is_on_track = player.is_task()
-            && made.len() <= solution.len()
-            && made.iter().zip(&solution).all(|((made, _), key)| Move::is_named(&made.key, key));
-        if !is_on_track {
+        let solution = move_keys(&goal.solution);
+        let Some(task) = player.task() else { return Some(Beat::StartOver) };
+        let mut remaining = solution.iter();
+        if !task.moves_made().all(|made| remaining.next().is_some_and(|key| Move::is_named(made, key))) {
             return Some(Beat::StartOver);
         }
-        Some(Beat::Move(Move::find(player.moves(), solution.get(made.len())?)?.key))
+        Some(Beat::Move(Move::find(task.moves(), remaining.next()?)?.key))
     }
 
     /// Moves through the presentation. Returns `None`, and changes nothing, if there's nowhere to go.
@@ -224,7 +227,7 @@ impl Presenter {
         let result = match turn {
             Turn::Forward => {
                 let beat = self.next_beat(player, timeline, transport)?;
-                let has_started = player.start().is_some_and(|(start, _)| timeline.cursor() > start);
+                let has_started = player.run().is_some_and(|run| timeline.cursor() > run.start());
                 // Resuming or skipping a run belongs to the beat that started it.
                 if beat != Beat::SkipAhead && !(beat == Beat::Watch && has_started) {
                     self.save(player, timeline);
@@ -233,25 +236,25 @@ impl Presenter {
             }
             Turn::Back => match self.history.pop() {
                 Some(snapshot) => self.restore(snapshot, player),
-                None => self.open(self.neighbor(&player.lesson, -1)?, player),
+                None => self.open(self.neighbor(&player.cx.lesson, -1)?, player),
             },
             Turn::NextSlide => {
-                let slide = self.neighbor(&player.lesson, 1)?;
+                let slide = self.neighbor(&player.cx.lesson, 1)?;
                 self.save(player, timeline);
                 self.open(slide, player)
             }
             Turn::SkipExperiments => {
-                let slide = self.state.slide.after_experiments(&player.lesson)?;
+                let slide = self.state.slide.after_experiments(&player.cx.lesson)?;
                 self.save(player, timeline);
                 self.open(slide, player)
             }
             Turn::PreviousSlide => {
-                let (current, slide) = (self.state.slide, self.neighbor(&player.lesson, -1)?);
+                let (current, slide) = (self.state.slide, self.neighbor(&player.cx.lesson, -1)?);
                 self.history.retain(|snapshot| ![current, slide].contains(&snapshot.state.slide));
                 self.open(slide, player)
             }
         };
-        Some(player.take_commands(result))
+        Some(player.cx.take_commands(result))
     }
 
     /// Returns the slide at `offset` from the current one.
@@ -261,105 +264,103 @@ impl Presenter {
         slides.get(index.checked_add_signed(offset)?).copied()
     }
 
-    fn open(&mut self, slide: Slide, player: &mut Player) -> Result<(), PrepareError> {
+    fn open(&mut self, slide: Slide, player: &mut Player) -> Result {
         self.state = SlideState::new(slide);
-        player.runner = LessonRunner::new(player.lesson.clone(), LessonProgress::default());
-        player.overrides.set.clear();
-        player.commands.push(Command::Pause);
+        player.cx.runner = LessonRunner::new(player.cx.lesson.clone(), LessonProgress::default());
+        player.cx.overrides.set.clear();
+        player.cx.commands.push(Command::Pause);
         if let Slide::Step(step) = slide {
-            player.runner.go_to(step);
+            player.cx.runner.go_to(step);
             return player.enter();
         }
-        player.runner.open_screen(Screen::End);
-        (player.visit, player.playback) = (Visit::default(), None);
+        player.cx.runner.open_screen(Screen::End);
+        player.start_visit();
         Ok(())
     }
 
-    fn perform(&mut self, beat: Beat, player: &mut Player, timeline: &Timeline) -> Result<(), PrepareError> {
+    fn perform(&mut self, beat: Beat, player: &mut Player, timeline: &Timeline) -> Result {
+        let send = |player: &mut Player, input: Input| player.handle(input, timeline, Transport::Paused);
         match beat {
-            Beat::Reveal if matches!(self.state.slide, Slide::Step(_)) => return self.reveal(player),
+            Beat::Reveal if matches!(self.state.slide, Slide::Step(_)) => {
+                // The class's vote answers the question, if there is one.
+                self.state.vote.take().and_then(|vote| player.cx.runner.predict(vote));
+                player.cx.runner.skip_predictions();
+                player.watch()?;
+            }
             Beat::Reveal | Beat::Measure => self.state.is_revealed = true,
-            Beat::Watch if player.run_id() == Some(RunId::Attempt) => player.commands.push(Command::Play),
-            Beat::Watch => return player.handle(Input::Primary, timeline, Transport::Paused),
-            Beat::SkipAhead => return player.skip_ahead(timeline),
+            Beat::Watch if player.run_id() == Some(RunId::Attempt) => player.cx.commands.push(Command::Play),
+            Beat::Watch | Beat::FollowUp(_) => send(player, Navigation::Primary.into())?,
+            Beat::SkipAhead => player.skip_ahead(timeline)?,
             Beat::Try(value) => {
                 self.state.vote.take_if(|vote| *vote == value);
-                return player.choose(value);
+                send(player, DialInput::Choose(value).into())?;
             }
             Beat::StartOver => {
                 self.state.moves.clear();
-                return player.begin_attempt();
+                send(player, AttemptInput::Reset.into())?;
             }
             Beat::Move(key) => {
-                self.state.moves.truncate(player.visit.moves_made.len());
-                self.state.moves.extend(Move::find(player.moves(), &key).map(|it| it.label));
-                return player.make_move(&key, timeline);
+                if let Some(task) = player.task() {
+                    self.state.moves.truncate(task.moves_made().count());
+                    self.state.moves.extend(Move::find(task.moves(), &key).map(|it| it.label));
+                }
+                send(player, AttemptInput::Move(key).into())?;
             }
-            Beat::Solve => return self.solve(player),
-            Beat::FollowUp(index) => return player.play_follow_up(index, timeline),
+            Beat::Solve => match &mut player.activity {
+                Activity::Ordering(state) => {
+                    *state = OrderingState::Revealed;
+                    send(player, Input::Ordered)?;
+                }
+                Activity::Dial(_) => send(player, DialInput::ChooseNone.into())?,
+                // In a draft, every repair may fail.
+                Activity::Repair(_) => player.cx.runner.finish(Phase::Adjust),
+                _ => self.solve_dare(player)?,
+            },
             Beat::Next => {
-                return self.neighbor(&player.lesson, 1).map_or(Ok(()), |slide| self.open(slide, player));
+                self.neighbor(&player.cx.lesson, 1).map_or(Ok(()), |slide| self.open(slide, player))?
             }
         }
         Ok(())
     }
 
-    /// Answers the step's question with the class's vote, if there is one, and plays its run.
-    fn reveal(&mut self, player: &mut Player) -> Result<(), PrepareError> {
-        if let Some(count) = player.step().and_then(|step| Some(step.matching.as_ref()?.pairs.len())) {
-            let mut pairing = Pairing::new(count);
-            (0..count).for_each(|cause| pairing.pair(cause, Some(cause)));
-            player.runner.submit_pairing(&pairing);
-        }
-        self.state.vote.take().and_then(|vote| player.runner.predict(vote));
-        player.runner.skip_predictions();
-        player.watch()
-    }
-
-    fn solve(&mut self, player: &mut Player) -> Result<(), PrepareError> {
-        if player.runner.phase() == Phase::Adjust {
-            player.visit.shows_order = true;
-            return player.choose_none();
-        }
+    fn solve_dare(&mut self, player: &mut Player) -> Result {
         let Some(goal) = open_goal(player) else { return Ok(()) };
-        let mut run = prepare_attempt(&player.lesson, player.runner.step_index(), &goal.solution)?;
+        let mut run = prepare_attempt(&player.cx.lesson, player.cx.runner.step_index(), &goal.solution)?;
         // A solution may run on after its goal is met, but skipping ahead has to stop there, as playback does.
         let (start, end) = (run.timeline.cursor(), run.timeline.len());
         run.outcome = Some(find_outcome(&mut run.timeline, &goal.predicate, end));
         run.timeline.seek(start);
         self.state.solutions += 1;
-        player.load(RunId::Attempt, run);
-        player.commands.push(Command::Play);
+        player.cx.load(RunId::Attempt, run);
+        player.cx.commands.push(Command::Play);
         Ok(())
     }
 
     fn save(&mut self, player: &Player, timeline: &Timeline) {
         self.history.push(Snapshot {
             state: self.state.clone(),
-            runner: player.runner.clone(),
-            visit: player.visit.clone(),
-            run: player.playback.clone().map(|playback| (timeline.to_run(), playback)),
+            runner: player.cx.runner.clone(),
+            activity: player.activity.clone(),
+            run: player.run().cloned().map(|playback| SavedRun { inputs: timeline.to_run(), playback }),
         });
     }
 
-    fn restore(&mut self, snapshot: Snapshot, player: &mut Player) -> Result<(), PrepareError> {
-        let Snapshot { state, runner, visit, run } = snapshot;
-        (self.state, player.runner, player.visit, player.playback) = (state, runner, visit, None);
-        let Some((run, mut playback)) = run else {
-            player.commands.push(Command::Pause);
-            return Ok(());
-        };
-        let Ok(timeline) = Timeline::restore(&run, catalog::build(&run.scenario)?) else {
-            return self.open(self.state.slide, player);
-        };
-        playback.restart_clock();
-        player.playback = Some(playback);
-        player.commands.push(Command::Load(Box::new(timeline)));
+    fn restore(&mut self, snapshot: Snapshot, player: &mut Player) -> Result {
+        let Snapshot { state, runner, activity, run } = snapshot;
+        player.start_visit();
+        (self.state, player.cx.runner, player.activity) = (state, runner, activity);
+        match run.map(SavedRun::restore) {
+            Some(Some((playback, timeline))) => {
+                player.cx.put_on_stage(playback, timeline).animation = Animation::default()
+            }
+            Some(None) => self.open(self.state.slide, player)?,
+            None => player.cx.commands.push(Command::Pause),
+        }
         Ok(())
     }
 }
 
 /// Returns the step's first goal that hasn't been met.
 fn open_goal(player: &Player) -> Option<&Goal> {
-    player.step()?.goals.iter().find(|goal| player.runner.goal_cost(&goal.id).is_none())
+    player.cx.step().goals.get(player.cx.runner.open_goal()?)
 }

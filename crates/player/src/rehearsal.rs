@@ -7,11 +7,15 @@ use faultline_course::{Labels, Lesson, Note, Step, StepPane};
 use faultline_scene::{Banner, Scene, Staging, Tone};
 use faultline_sim::{NodeView, Timeline, VerdictView, WorldView};
 
-use super::playback::Playback;
-use super::runs::move_keys;
-use super::{Command, Input, Move, Player, Transport};
-use crate::LessonProgress;
+use crate::activity::{DialState, TaskState};
+use crate::moves::{Move, move_keys};
+use crate::playback::Animation;
+use crate::prepare::prepare_dial;
 use crate::runner::{LessonRunner, Phase};
+use crate::{
+    AttemptInput, Command, DialInput, Feedback, Input, LessonProgress, Navigation, Playback, Player,
+    QuestionInput, Transport, script,
+};
 
 /// The maximum number of ticks in one stretch of playback. Only a run that never ends needs more.
 const MAX_TICKS: u32 = 200_000;
@@ -123,8 +127,8 @@ pub struct AttemptResult {
 ///
 /// Fails if a script fails, or if a listed move isn't available.
 pub fn rehearse(lesson: &Arc<Lesson>, step: usize) -> Result<Rehearsal, PrepareError> {
-    let mut driver = Driver::new(lesson, step)?;
     let Some(content) = lesson.steps.get(step) else { return Ok(Rehearsal::default()) };
+    let mut driver = Driver::new(lesson, step)?;
     driver.capture("start".to_owned(), false);
     driver.answer(content)?;
     if content.has_script() {
@@ -136,12 +140,11 @@ pub fn rehearse(lesson: &Arc<Lesson>, step: usize) -> Result<Rehearsal, PrepareE
     }
     if let Some(dial) = &content.dial {
         // Wrong options come first, so that the right one is seen beside a failed try.
-        let is_right =
-            |value| matches!(crate::runner::prepare_dial(lesson, step, value), Some(Ok((_, true))));
+        let is_right = |value| matches!(prepare_dial(lesson, step, value), Some(Ok((_, true))));
         let (right, wrong): (Vec<usize>, Vec<usize>) =
             (0..dial.values.len()).partition(|&it| dial.buttons && is_right(it));
         for value in wrong.into_iter().chain(right) {
-            driver.play_run(Path::Dial(value), &mut |driver| driver.send(Input::Choose(value)))?;
+            driver.play_run(Path::Dial(value), &mut |driver| driver.send(DialInput::Choose(value)))?;
         }
         if content.goals.is_empty() && !content.has_script() {
             driver.play_follow_ups(content)?;
@@ -197,29 +200,29 @@ pub fn closing_still(lesson: &Arc<Lesson>) -> Option<Still> {
 /// Fails if a script fails, or if a listed move isn't available. The message then lists those that are.
 pub fn attempt(lesson: &Arc<Lesson>, step: usize, moves: &str) -> Result<AttemptResult, PrepareError> {
     let mut driver = Driver::unopened(lesson, step)?;
-    driver.player.skips_layout = true;
-    driver.send(Input::Enter)?;
+    driver.player.cx.room.is_disabled = true;
+    driver.send(Navigation::Enter)?;
     driver.attempt(moves)?;
     driver.play_out()?;
     Ok(AttemptResult {
         goal_met: !driver.goals_met.is_empty(),
         mistake: driver.mistake.map(|(_, mistake)| mistake),
-        moves_made: driver.player.visit.moves_made.len(),
-        remaining: driver.player.moves().iter().map(|it| it.key.clone()).collect(),
+        moves_made: driver.moves_made().len(),
+        remaining: driver.moves().iter().map(|it| it.key.clone()).collect(),
         timeline: driver.timeline,
     })
 }
 
 /// A stand-in for the page.
-pub(super) struct Driver {
+pub struct Driver {
     pub player: Player,
     pub timeline: Timeline,
     pub is_playing: bool,
     /// The screen time since the learner's last input.
     pub elapsed_ms: f64,
-    /// The texts of all [`Command::Conclude`] so far.
+    /// The texts of all [`Feedback::Verdict`] so far.
     pub conclusions: Vec<String>,
-    /// The texts of all [`Command::Remark`] so far.
+    /// The texts of all [`Feedback::Remark`] so far.
     pub remarks: Vec<String>,
     labels: Labels,
     pub rehearsal: Rehearsal,
@@ -234,7 +237,7 @@ impl Driver {
     /// Opens a step for a learner with no progress.
     pub fn new(lesson: &Arc<Lesson>, step: usize) -> Result<Driver, PrepareError> {
         let mut driver = Driver::unopened(lesson, step)?;
-        driver.send(Input::Enter)?;
+        driver.send(Navigation::Enter)?;
         Ok(driver)
     }
 
@@ -256,14 +259,29 @@ impl Driver {
         })
     }
 
+    /// Returns the scene on the stage.
+    pub fn scene(&self) -> Scene {
+        self.player.staged_scene(&self.timeline).1
+    }
+
+    /// Returns the moves of the last decision, if a task is on the stage.
+    pub fn moves(&self) -> &[Move] {
+        self.player.task().map_or(&[], TaskState::moves)
+    }
+
+    /// Returns the keys of the moves made, if a task is on the stage.
+    pub fn moves_made(&self) -> Vec<&str> {
+        self.player.task().into_iter().flat_map(TaskState::moves_made).collect()
+    }
+
     pub fn transport(&self) -> Transport {
         if self.is_playing { Transport::Guided } else { Transport::Paused }
     }
 
     /// Sends an input of the learner's.
-    pub fn send(&mut self, input: Input) -> Result<(), PrepareError> {
+    pub fn send(&mut self, input: impl Into<Input>) -> Result<(), PrepareError> {
         self.elapsed_ms = 0.0;
-        self.update(input).map(drop)
+        self.update(input.into()).map(drop)
     }
 
     /// Carries out the commands for `input`. Returns `true` if they ask to stop advancing.
@@ -299,15 +317,10 @@ impl Driver {
                     self.update(Input::Event)?;
                 }
                 Command::Forget(position) => self.timeline.forget_before(position),
-                Command::Remark(_, text) => self.remarks.push(text),
-                Command::Conclude(text) => self.conclusions.push(text),
-                Command::Fail(error) => return Err(error),
-                Command::Announce(_)
-                | Command::Celebrate
-                | Command::Notify(_)
-                | Command::ShowScreen(_)
-                | Command::ShowAnswers
-                | Command::Save => {}
+                Command::Show(Feedback::Remark(_, text)) => self.remarks.push(text),
+                Command::Show(Feedback::Verdict(text)) => self.conclusions.push(text),
+                Command::Show(Feedback::Error(error)) => return Err(error),
+                Command::Show(_) => {}
             }
         }
         Ok(stops)
@@ -317,13 +330,13 @@ impl Driver {
     fn step(&mut self) -> Result<bool, PrepareError> {
         let is_narrated = self.run.is_some() && !self.labels.is_streaming();
         let before = is_narrated.then(|| self.timeline.world().stage_view());
-        let active = |player: &Player| player.playback.as_ref().map(|it| it.watcher.active_notes().to_vec());
+        let active = |player: &Player| player.run().map(|it| it.watcher.active_notes().to_vec());
         let known_notes = active(&self.player).unwrap_or_default();
         let Some(event) = self.timeline.step() else { return Ok(true) };
         let stops = self.update(Input::Event)?;
-        let Some(playback) = &self.player.playback else { return Ok(stops) };
-        self.mistake = self.mistake.or(playback.mistake);
-        self.goals_met.extend(playback.goals_met.iter().map(|(goal, _)| goal.clone()));
+        let Some(playback) = self.player.run() else { return Ok(stops) };
+        self.mistake = self.mistake.or(playback.unjudged.mistakes.first().copied());
+        self.goals_met.extend(playback.unjudged.goals.iter().map(|(goal, _)| goal.clone()));
         let new_notes = playback.watcher.active_notes().iter().filter(|note| !known_notes.contains(note));
         let notes: Vec<Note> = new_notes
             .map(|&note| playback.notes[note].clone())
@@ -359,28 +372,23 @@ impl Driver {
     /// Lets screen time pass until playback pauses, one note or segment at a time.
     pub fn play_out(&mut self) -> Result<(), PrepareError> {
         for _ in 0..MAX_TICKS {
-            let Some(playback) = self.player.playback.as_ref().filter(|_| self.is_playing) else {
+            let Some(playback) = self.player.run().filter(|_| self.is_playing) else {
                 return Ok(());
             };
-            self.tick(if playback.hold_ms > 0.0 {
-                playback.hold_ms
-            } else {
-                playback.playhead.remaining_ms()
-            })?;
+            let Animation { hold_ms, playhead, .. } = &playback.animation;
+            self.tick(if *hold_ms > 0.0 { *hold_ms } else { playhead.remaining_ms() })?;
         }
         Err(PrepareError::Script("playback doesn't end".to_owned()))
     }
 
     pub fn capture(&mut self, name: String, is_outcome: bool) {
         let (staging, scene) = self.player.staged_scene(&self.timeline);
-        let has_lower_pane = self
-            .player
-            .step()
-            .is_some_and(|step| step.chart.is_some() || step.show == Some(StepPane::Diagram));
+        let Step { chart, show, .. } = self.player.cx.step();
+        let has_lower_pane = chart.is_some() || *show == Some(StepPane::Diagram);
         // An outcome is on display for a moment before it's compared.
-        let compared = self.player.playback.as_ref().filter(|_| staging.previous.is_some());
+        let compared = self.player.run().filter(|_| staging.previous.is_some());
         let elapsed_ms = self.elapsed_ms - compared.map_or(0.0, Playback::comparison_delay_ms);
-        let step = self.player.runner.step_index();
+        let step = self.player.cx.runner.step_index();
         let verdicts = self.timeline.world().verdicts().into_iter();
         self.rehearsal.stills.push(Still {
             step,
@@ -396,12 +404,7 @@ impl Driver {
 
     /// Answers the step's question, if it has one.
     pub fn answer(&mut self, step: &Step) -> Result<(), PrepareError> {
-        if let Some(matching) = &step.matching {
-            let mut pairing = Pairing::new(matching.pairs.len());
-            (0..matching.pairs.len()).for_each(|cause| pairing.pair(cause, Some(cause)));
-            self.send(Input::Match(pairing))?;
-        }
-        step.prediction.as_ref().map_or(Ok(()), |_| self.send(Input::Predict(0)))
+        step.prediction.as_ref().map_or(Ok(()), |_| self.send(QuestionInput::Predict(0)))
     }
 
     /// Records the run that `begin` starts.
@@ -425,22 +428,20 @@ impl Driver {
         }
         self.play_out()?;
         self.add_cue(Cue::default(), self.timeline.world().stage_view());
-        let lesson = self.player.lesson.clone();
-        let step = &lesson.steps[self.player.runner.step_index()];
+        let lesson = self.player.cx.lesson.clone();
+        let step = &lesson.steps[self.player.cx.runner.step_index()];
         let is_continued = |next: usize| step.follow_ups.get(next).is_some_and(|it| it.continues);
         let is_outcome = match path {
             Path::Main => !step.goals.is_empty() || !is_continued(0),
             Path::FollowUp(index) => !is_continued(index + 1),
             // A wrong path can stop while moves are left.
-            _ => self.player.moves().is_empty(),
+            _ => self.moves().is_empty(),
         };
         self.capture(format!("{}end", path.prefix()), is_outcome);
         let Some(mut run) = self.run.take() else { return Ok(()) };
         run.banner = self.rehearsal.stills.last().and_then(|still| still.scene.banner.clone());
         match path {
-            Path::Dial(_) => {
-                run.goal_met = self.player.playback.as_ref().is_some_and(|it| it.meets_dial_goal)
-            }
+            Path::Dial(_) => run.goal_met = self.player.activity.dial().is_some_and(DialState::meets_goal),
             Path::Mistake(goal, _) | Path::WrongPath(goal) | Path::Solution(goal) => {
                 run.goal_met = self.goals_met.contains(&step.goals[goal].id);
                 run.mistake = self.mistake.filter(|(of, _)| *of == goal).map(|(_, mistake)| mistake);
@@ -454,7 +455,7 @@ impl Driver {
     fn play_follow_ups(&mut self, step: &Step) -> Result<(), PrepareError> {
         (0..step.follow_ups.len()).try_for_each(|index| {
             self.play_run(Path::FollowUp(index), &mut |driver| {
-                driver.player.play_follow_up(index, &driver.timeline)?;
+                script::play_follow_up(&mut driver.player, index, &driver.timeline)?;
                 driver.flush()
             })
         })
@@ -463,27 +464,27 @@ impl Driver {
     /// Carries out the commands that a direct call to the player left behind.
     fn flush(&mut self) -> Result<(), PrepareError> {
         self.elapsed_ms = 0.0;
-        let commands = std::mem::take(&mut self.player.commands);
+        let commands = std::mem::take(&mut self.player.cx.commands);
         self.execute(commands).map(drop)
     }
 
     /// Starts a first attempt, and makes the moves in `script` or starts playing it.
     fn attempt(&mut self, script: &str) -> Result<(), PrepareError> {
-        let (lesson, step) = (self.player.lesson.clone(), self.player.runner.step_index());
-        self.player.runner = new_runner(&lesson, step);
-        self.player.runner.skip_predictions();
-        self.player.runner.finish(Phase::Adjust);
+        let (lesson, step) = (self.player.cx.lesson.clone(), self.player.cx.runner.step_index());
+        self.player.cx.runner = new_runner(&lesson, step);
+        self.player.cx.runner.skip_predictions();
+        self.player.cx.runner.finish(Phase::Adjust);
         (self.goals_met, self.mistake) = (vec![], None);
         if lesson.steps.get(step).is_none_or(|step| step.task.is_none()) {
-            self.player.demonstrate(script)?;
+            self.player.cx.load_demonstration(script)?;
             self.flush()?;
             self.is_playing = true;
             return Ok(());
         }
-        self.send(Input::Reset)?;
+        self.send(AttemptInput::Reset)?;
         for (number, key) in move_keys(script).into_iter().enumerate() {
-            let moves = self.player.moves().to_vec();
-            if self.player.visit.result.is_some() {
+            let moves = self.moves().to_vec();
+            if self.player.task().is_some_and(TaskState::is_over) {
                 break;
             }
             let Some(chosen) = Move::find(&moves, key) else {
@@ -501,7 +502,7 @@ impl Driver {
             }
             let cue = Cue { move_label: Some(chosen.label.clone()), ..Cue::default() };
             self.add_cue(cue, self.timeline.world().stage_view());
-            self.send(Input::Move(key.to_owned()))?;
+            self.send(AttemptInput::Move(key.to_owned()))?;
             self.play_out()?;
         }
         Ok(())

@@ -1,23 +1,16 @@
 //! The learner's position in a lesson: the current screen, the phase of the current step, and the answers.
 //!
 //! [`LessonRunner`] only keeps state for a [`Lesson`] and a [`LessonProgress`]. It doesn't render or simulate
-//! anything; [`crate::player::Player`] reports the learner's actions and the simulation's results to it.
+//! anything; [`crate::Player`] reports the learner's actions and the simulation's results to it.
 //!
 //! The learner can always skip ahead. A prediction is followed immediately by the outcome, which is what
 //! makes demonstrations effective (Crouch et al. 2004; Miller et al. 2013).
 
 mod link;
-mod prepare;
-mod watch;
 
 use std::sync::Arc;
 
 use faultline_course::{Goal, Lesson, Puzzle, Step};
-pub use prepare::{
-    PreparedRun, TrialResult, dry_run, find_outcome, prepare_dial, prepare_scene, prepare_setup,
-    prepare_step, run_trial,
-};
-pub use watch::{WatchReport, Watcher};
 
 use crate::{GoalCost, LessonProgress, PredictionAnswer, QuizAnswer};
 
@@ -247,6 +240,18 @@ impl LessonRunner {
     /// Counts a failed attempt at the step's goals.
     pub fn record_failure(&mut self) {
         self.progress.failed_attempts = self.progress.failed_attempts.saturating_add(1);
+    }
+
+    /// Returns the index of the step's first goal that hasn't been met.
+    pub(crate) fn open_goal(&self) -> Option<usize> {
+        self.current_step()?.goals.iter().position(|goal| self.goal_cost(&goal.id).is_none())
+    }
+
+    /// Returns the index of a task's first open goal, if its author has written another hint.
+    pub fn hinted_goal(&self) -> Option<usize> {
+        let index = self.open_goal().filter(|_| self.phase() == Phase::Solve)?;
+        let goal = &self.current_step().filter(|step| step.task.is_some())?.goals[index];
+        (self.revealed_hints(&goal.id) < goal.hints.len()).then_some(index)
     }
 
     /// Reveals a goal's next hint and returns the number of hints revealed.

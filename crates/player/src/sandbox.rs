@@ -9,7 +9,7 @@ use faultline_i18n::{tr, translate};
 use faultline_model::{Kind, NodeId};
 use faultline_sim::{AnyWorld, Scenario};
 
-use crate::runner::prepare_setup;
+use crate::prepare::prepare_setup;
 
 /// Returns a protocol's run with every knob at its default.
 pub fn default_scenario(info: &ProtocolInfo) -> Scenario {

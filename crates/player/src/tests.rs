@@ -3,16 +3,20 @@ mod puzzles;
 mod questions;
 mod remote;
 
+use std::sync::Arc;
+
 use faultline_course::{
-    Arrangement, Choice, ClientRequest, Dial, DialFeedback, FaultMove, Goal, LabeledValue, Mistake, Note,
-    NoteAnchor, OutcomeRule, Prediction, Rules, Stage,
+    Arrangement, Choice, ClientRequest, Dial, DialFeedback, FaultMove, Goal, Inline, LabeledValue, Lesson,
+    Mistake, Note, NoteAnchor, OutcomeRule, Prediction, Rules, ScriptedRun, Setting, Stage, Step,
 };
-use faultline_scene::Tone;
+use faultline_scene::{Target, Tone};
 use faultline_sim::Predicate;
 use serde_json::json;
 
-use super::rehearsal::Driver;
 use super::*;
+use crate::activity::{DialState, RepairState, TaskState};
+use crate::rehearsal::{Driver, attempt, closing_still, rehearse};
+use crate::runner::{Phase, Screen};
 
 fn text(text: &str) -> Vec<Inline> {
     vec![Inline::Text(text.to_owned())]
@@ -143,13 +147,13 @@ impl Driver {
     }
 
     /// Sends an input and lets the run play until it pauses.
-    fn act(&mut self, input: Input) {
+    fn act(&mut self, input: impl Into<Input>) {
         self.send(input).unwrap();
         self.play_out().unwrap();
     }
 
     fn make(&mut self, key: &str) {
-        self.act(Input::Move(key.to_owned()));
+        self.act(AttemptInput::Move(key.to_owned()));
     }
 
     fn staging(&self) -> faultline_scene::Staging {
@@ -165,11 +169,26 @@ impl Driver {
     }
 
     fn keys(&self) -> Vec<&str> {
-        self.player.moves().iter().map(|it| it.key.as_str()).collect()
+        self.moves().iter().map(|it| it.key.as_str()).collect()
     }
 
     fn feedback(&self) -> Option<String> {
-        self.player.feedback().map(|feedback| faultline_course::plain_text(&feedback))
+        match self.player.activity.dial() {
+            Some(dial) => dial.feedback(dial.value()?, self.player.runner().phase()).map(str::to_owned),
+            None => self.task().feedback().map(faultline_course::plain_text),
+        }
+    }
+
+    fn task(&self) -> &TaskState {
+        self.player.task().unwrap()
+    }
+
+    fn dial(&self) -> &DialState {
+        self.player.activity.dial().unwrap()
+    }
+
+    fn repair(&self) -> &RepairState {
+        self.player.activity.repair().unwrap()
     }
 }
 
@@ -177,14 +196,14 @@ impl Driver {
 fn verdict_waits_until_the_last_note_is_read() {
     let mut driver = Driver::open(prediction_step());
     assert_eq!(driver.primary(), None);
-    driver.send(Input::Predict(1)).unwrap();
+    driver.send(QuestionInput::Predict(1)).unwrap();
     assert_eq!(driver.primary(), Some(PrimaryAction::SkipAhead));
     while driver.staging().overlay.notes.is_empty() {
         driver.tick(16.0).unwrap();
     }
     driver.tick(1_000.0).unwrap();
     assert_eq!(driver.banner(), ("C2 went without".to_owned(), false));
-    assert!(!driver.player.reveals_answer());
+    assert!(!driver.player.question().is_revealed());
     driver.play_out().unwrap();
     assert_eq!(driver.banner(), ("C2 went without".to_owned(), true));
     assert_eq!(
@@ -207,7 +226,7 @@ fn banner_keeps_an_unanswered_prediction_secret() {
 fn notes_follow_the_cursor_and_go_when_false() {
     let script = "invoke C1 lock\nrun until C1.role = holder\ninvoke C1 unlock\nrun 1s";
     let mut driver = Driver::open(Step { stage: stage("", script), ..prediction_step() });
-    driver.act(Input::Predict(0));
+    driver.act(QuestionInput::Predict(0));
     let visible: Vec<usize> = (0..=driver.timeline.len())
         .map(|cursor| {
             driver.timeline.seek(cursor);
@@ -226,12 +245,12 @@ fn follow_up_waits_for_a_tap_and_continues_the_run() {
         ..ScriptedRun::default()
     };
     let mut driver = Driver::open(Step { follow_ups: vec![follow_up], ..prediction_step() });
-    driver.send(Input::Predict(0)).unwrap();
-    driver.act(Input::Primary);
+    driver.send(QuestionInput::Predict(0)).unwrap();
+    driver.act(Navigation::Primary);
     let (cursor, digest) = (driver.timeline.cursor(), driver.timeline.digest());
     assert_eq!((driver.primary(), driver.is_playing), (Some(PrimaryAction::FollowUp(0)), false));
-    assert!(driver.player.reveals_answer() && !driver.player.shows_explanation());
-    driver.send(Input::Primary).unwrap();
+    assert!(driver.player.question().is_revealed() && !driver.player.question().shows_explanation());
+    driver.send(Navigation::Primary).unwrap();
     assert_eq!((driver.timeline.cursor(), driver.timeline.digest()), (cursor, digest));
     driver.play_out().unwrap();
     assert_eq!(driver.primary(), Some(PrimaryAction::Next));
@@ -246,7 +265,7 @@ fn play_cycles_through_the_runs_only_in_a_demonstration() {
     driver.act(Input::Play);
     assert_eq!(driver.player.run_id(), Some(RunId::Main));
 
-    driver.act(Input::Demonstrate);
+    driver.act(Navigation::Demonstrate);
     assert_eq!(driver.banner().0, "C2 went without", "nobody can answer, so the outcome is no secret");
     for expected in [RunId::FollowUp(0), RunId::Main] {
         driver.act(Input::Play);
@@ -265,9 +284,9 @@ fn summary_pictures_the_last_step_unless_it_names_another() {
 #[test]
 fn move_chosen_during_another_is_made_next() {
     let mut driver = Driver::open(task_step());
-    driver.send(Input::Move("ask".to_owned())).unwrap();
-    driver.send(Input::Move("deliver C1->Lock Acquire".to_owned())).unwrap();
-    assert!(driver.player.visit.queued_move.is_some());
+    driver.send(AttemptInput::Move("ask".to_owned())).unwrap();
+    driver.send(AttemptInput::Move("deliver C1->Lock Acquire".to_owned())).unwrap();
+    assert_eq!(driver.moves_made(), ["ask"]);
     driver.play_out().unwrap();
     assert_eq!(driver.feedback().as_deref(), Some("C1 won."));
 }
@@ -275,19 +294,22 @@ fn move_chosen_during_another_is_made_next() {
 #[test]
 fn answered_prediction_reopens_at_its_outcome() {
     let mut driver = Driver::open(prediction_step());
-    driver.act(Input::Predict(0));
-    driver.send(Input::Next).unwrap();
-    driver.send(Input::Back).unwrap();
+    driver.act(QuestionInput::Predict(0));
+    driver.send(Navigation::Next).unwrap();
+    driver.send(Navigation::Back).unwrap();
     assert_eq!(driver.banner().0, "C2 went without");
 }
 
 #[test]
 fn skipped_task_stays_open_and_is_demonstrated() {
     let mut driver = Driver::open(task_step());
-    assert!(driver.player.runner.open_screen(Screen::Step(1)));
-    assert!(driver.player.runner.open_screen(Screen::Step(0)));
-    assert_eq!((driver.player.runner.phase(), driver.player.shows_explanation()), (Phase::Solve, false));
-    driver.act(Input::Demonstrate);
+    assert!(driver.player.cx.runner.open_screen(Screen::Step(1)));
+    assert!(driver.player.cx.runner.open_screen(Screen::Step(0)));
+    assert_eq!(
+        (driver.player.cx.runner.phase(), driver.player.question().shows_explanation()),
+        (Phase::Solve, false)
+    );
+    driver.act(Navigation::Demonstrate);
     assert_eq!(driver.player.run_id(), Some(RunId::Demonstration));
 }
 
@@ -304,8 +326,8 @@ fn trying_a_value_is_a_mistake_only_in_a_choice_with_a_right_answer() {
             ..Dial::default()
         };
         let mut driver = Driver::open(Step { stage: stage("", ""), dial: Some(dial), ..Step::default() });
-        driver.act(Input::Choose(0));
-        driver.player.is_exploring(0)
+        driver.act(DialInput::Choose(0));
+        driver.dial().is_exploring(0)
     };
     assert_eq!(
         [is_exploring(true, ""), is_exploring(false, ""), is_exploring(true, "Nobody")],
@@ -318,10 +340,10 @@ fn replaying_an_incident_unchanged_is_not_a_wrong_answer() {
     for incident in faultline_course::content::incidents().unwrap().into_iter().filter(|it| !it.is_outage()) {
         let (slug, dial) = (incident.slug.clone(), incident.steps[0].dial.clone().unwrap());
         let mut driver = Driver::new(&Arc::new(incident), 0).unwrap();
-        driver.act(Input::Choose(0));
-        let player = &driver.player;
-        assert_eq!((player.dial_result(0), player.dial_verdict(0)), (Some(false), None), "{slug}");
-        assert!(player.is_exploring(0) && !player.is_exploring(1), "{slug}");
+        driver.act(DialInput::Choose(0));
+        let state = driver.dial();
+        assert_eq!((state.result(0), state.mark(0)), (Some(false), None), "{slug}");
+        assert!(state.is_exploring(0) && !state.is_exploring(1), "{slug}");
         assert_eq!(driver.feedback().as_deref(), dial.feedback_for(0), "{slug}");
     }
 }
@@ -361,13 +383,13 @@ fn failed_choice_stays_beside_the_next() {
     };
     let mut driver =
         Driver::open(Step { stage: stage("", ""), dial: Some(dial), outcome: outcome(), ..Step::default() });
-    assert_eq!((driver.player.dial_value(), driver.primary()), (None, None));
-    driver.act(Input::Choose(0));
+    assert_eq!((driver.dial().value(), driver.primary()), (None, None));
+    driver.act(DialInput::Choose(0));
     assert_eq!(driver.feedback().as_deref(), Some("Wrong client."));
     assert_eq!((driver.primary(), driver.staging().previous), (Some(PrimaryAction::TryAnother), None));
-    driver.send(Input::Choose(1)).unwrap();
+    driver.send(DialInput::Choose(1)).unwrap();
     assert_eq!(driver.staging().previous, None, "the run has the stage to itself while it plays");
-    while !driver.player.playback.as_ref().unwrap().is_at_end(&driver.timeline) {
+    while !driver.player.run().unwrap().is_at_end(&driver.timeline) {
         driver.tick(50.0).unwrap();
     }
     assert_eq!(driver.staging().previous, None, "and for a moment after it ends");
@@ -390,13 +412,13 @@ fn task_pauses_at_each_decision_and_animates_deliveries() {
     driver.play_out().unwrap();
     assert_eq!(
         (driver.timeline.cursor(), driver.staging().overlay.paused),
-        (driver.player.start().unwrap().0, true),
+        (driver.player.run().unwrap().start(), true),
         "time can't be started"
     );
 
-    driver.act(Input::Tap(Target::Node(driver.timeline.world().cast().find("C2").unwrap())));
+    driver.act(Touch::Tap(Target::Node(driver.timeline.world().cast().find("C2").unwrap())));
     assert_eq!(driver.keys().len(), 4, "`ask` is used up: {:?}", driver.keys());
-    driver.send(Input::Use(driver.player.moves()[1].open)).unwrap();
+    driver.send(Touch::Use(driver.moves()[1].open)).unwrap();
     driver.tick(16.0).unwrap();
     assert_eq!(driver.staging().overlay.arriving.len(), 1);
     driver.play_out().unwrap();
@@ -412,9 +434,9 @@ fn mistake_ends_the_attempt_until_it_is_undone() {
     driver.make("deliver C1->Lock Acquire");
     assert_eq!((driver.feedback().as_deref(), driver.keys().len()), (Some("C1 won."), 0));
     assert_eq!(driver.player.runner().progress().failed_attempts, 1);
-    driver.act(Input::Undo);
+    driver.act(AttemptInput::Undo);
     assert_eq!((driver.timeline.digest(), driver.feedback(), driver.keys().len()), (digest, None, 4));
-    driver.act(Input::Undo);
+    driver.act(AttemptInput::Undo);
     assert_eq!((driver.keys()[0], driver.player.has_acted(&driver.timeline)), ("ask", false));
 }
 
@@ -447,32 +469,42 @@ fn is_saved(driver: &Driver) -> bool {
 fn winning_move_is_saved_before_it_plays_out() {
     let mut driver = Driver::open(task_step());
     driver.make("ask");
-    assert!(!is_saved(&driver) && driver.player.winning_length().is_none());
-    let winning_move = Input::Move("deliver C2->Lock Acquire".to_owned());
-    let commands = driver.player.update(winning_move, &driver.timeline, Transport::Paused);
-    assert!(commands.iter().any(|command| matches!(command, Command::Save)) && is_saved(&driver));
+    assert!(!is_saved(&driver) && driver.task().win().is_none());
+    let winning_move = AttemptInput::Move("deliver C2->Lock Acquire".to_owned());
+    let commands = driver.player.update(winning_move.into(), &driver.timeline, Transport::Paused);
+    assert!(is_saved(&driver));
     driver.execute(commands).unwrap();
     assert_eq!(driver.player.runner().phase(), Phase::Solve, "the verdict still waits");
-    let run = driver.timeline.copy_until(driver.player.winning_length().unwrap()).to_run();
+    let run = driver.timeline.copy_until(driver.task().win().unwrap().length).to_run();
     driver.play_out().unwrap();
     assert_eq!(run, driver.timeline.to_run());
 }
 
 #[test]
 fn earned_goal_survives_leaving_before_the_verdict() {
-    for input in [Input::Next, Input::Reset, Input::Undo, Input::Enter, Input::Adopt(None)] {
+    let leaving = [Navigation::Next, Navigation::Enter, Navigation::Adopt(None)].map(Input::from);
+    for input in leaving.into_iter().chain([AttemptInput::Reset, AttemptInput::Undo].map(Input::from)) {
         let mut driver = Driver::open(task_step());
         driver.make("ask");
-        driver.send(Input::Move("deliver C2->Lock Acquire".to_owned())).unwrap();
+        driver.send(AttemptInput::Move("deliver C2->Lock Acquire".to_owned())).unwrap();
         driver.send(input.clone()).unwrap();
         assert!(is_saved(&driver), "{input:?}");
     }
 }
 
 #[test]
+fn task_goes_on_if_the_workbench_interrupts_the_winning_move() {
+    let mut driver = Driver::open(task_step());
+    driver.make("ask");
+    driver.send(AttemptInput::Move("deliver C2->Lock Acquire".to_owned())).unwrap();
+    driver.execute(vec![Command::Pause, Command::Perform("crash C1".to_owned())]).unwrap();
+    assert!(!driver.task().is_over() && !driver.scene().handles.is_empty());
+}
+
+#[test]
 fn demonstration_earns_nothing() {
     let mut driver = Driver::open(task_step());
-    driver.send(Input::Demonstrate).unwrap();
+    driver.send(Navigation::Demonstrate).unwrap();
     driver.is_playing = true;
     driver.play_out().unwrap();
     assert_eq!((driver.banner().0.as_str(), is_saved(&driver)), ("C2 has it", false));

@@ -48,6 +48,14 @@ pub struct WatchReport {
     pub mistakes: Vec<(usize, usize)>,
 }
 
+impl WatchReport {
+    /// Adds the goals and mistakes of a later report. Notes only make sense at their own event.
+    pub(crate) fn append(&mut self, later: WatchReport) {
+        self.goals.extend(later.goals);
+        self.mistakes.extend(later.mistakes);
+    }
+}
+
 /// A monitor for one run.
 #[derive(Clone, Debug)]
 pub struct Watcher {
@@ -197,8 +205,7 @@ impl Watcher {
         notes.chain(mistakes).chain(goals).for_each(Trigger::reset);
     }
 
-    /// Replays the attempt up to the event before the cursor. Reports what fired after position `reported`,
-    /// except for notes, which only make sense at their own event.
+    /// Replays the attempt up to the event before the cursor. Reports what fired after position `reported`.
     fn catch_up(&mut self, timeline: &Timeline, reported: u32) -> WatchReport {
         self.reset();
         let end = timeline.cursor().saturating_sub(1);
@@ -208,8 +215,7 @@ impl Watcher {
         loop {
             let report = self.evaluate(replayed.world(), &replayed);
             if replayed.cursor() > reported {
-                skipped.goals.extend(report.goals);
-                skipped.mistakes.extend(report.mistakes);
+                skipped.append(report);
             }
             if replayed.cursor() >= end || replayed.step().is_none() {
                 return skipped;

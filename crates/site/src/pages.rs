@@ -435,7 +435,7 @@ mod tests {
         assert_eq!(starters.clone().count(), catalog::protocols().len() + puzzle_count + 2);
         for (name, text) in starters {
             let analysis =
-                Analyzer::new(faultline_player::runner::dry_run).analyze(std::str::from_utf8(text).unwrap());
+                Analyzer::new(faultline_player::prepare::dry_run).analyze(std::str::from_utf8(text).unwrap());
             assert_eq!(analysis.result.err(), None, "{name}");
             assert!(!analysis.vocabularies[0].nodes.is_empty(), "{name}");
         }

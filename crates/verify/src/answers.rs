@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use faultline_course::{Choice, Lesson, plain_text};
-use faultline_player::runner::prepare_dial;
+use faultline_player::prepare::prepare_dial;
 
 use super::{LessonCheck, Report, step_subject};
 

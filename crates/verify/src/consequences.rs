@@ -7,10 +7,9 @@ use std::sync::Arc;
 use faultline_course::Lesson;
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::runs::PrepareError;
+use faultline_player::Touch;
+use faultline_player::rehearsal::Driver;
 use faultline_scene::{Gesture, Scene};
-
-use super::Input;
-use super::rehearsal::Driver;
 
 /// The screen time within which a fault has to show.
 pub const CONSEQUENCE_SECONDS: u32 = 5;
@@ -36,7 +35,7 @@ pub fn silent_faults(lesson: &Arc<Lesson>, step: usize) -> Result<Vec<Gesture>, 
         for index in 0..rules.requests.len() {
             let moves = rules.legal_moves(driver.timeline.world(), &Spent::default());
             let is_request = |it: &&OpenMove| matches!(it.gesture, Gesture::Request(_, other) if usize::from(other) == index);
-            moves.iter().find(is_request).map_or(Ok(()), |request| driver.send(Input::Use(*request)))?;
+            moves.iter().find(is_request).map_or(Ok(()), |request| driver.send(Touch::Use(*request)))?;
         }
         Ok::<_, PrepareError>(driver)
     };
@@ -54,7 +53,7 @@ pub fn silent_faults(lesson: &Arc<Lesson>, step: usize) -> Result<Vec<Gesture>, 
         faults = others;
         for fault in targets.into_iter().take(MAX_TARGETS) {
             let mut driver = start()?;
-            driver.send(Input::Use(fault))?;
+            driver.send(Touch::Use(fault))?;
             if sights(&watch(&mut driver)?, fault.gesture) != sights(&undisturbed, fault.gesture) {
                 continue 'kinds;
             }
@@ -67,7 +66,7 @@ pub fn silent_faults(lesson: &Arc<Lesson>, step: usize) -> Result<Vec<Gesture>, 
 fn watch(driver: &mut Driver) -> Result<Vec<Scene>, PrepareError> {
     let observe = |_| {
         driver.tick(1_000.0 / f64::from(OBSERVATIONS_PER_SECOND))?;
-        Ok(driver.player.scene(&driver.timeline))
+        Ok(driver.scene())
     };
     (0..CONSEQUENCE_SECONDS * OBSERVATIONS_PER_SECOND).map(observe).collect()
 }

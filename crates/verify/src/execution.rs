@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use faultline_catalog as catalog;
 use faultline_course::runs::{self, LessonRun, RunKind};
 use faultline_course::{Dial, Goal, Lesson, Settings, Verb};
-use faultline_player::runner::{PreparedRun, prepare_dial, prepare_scene, prepare_step};
+use faultline_player::prepare::{PreparedRun, prepare_dial, prepare_scene, prepare_step};
 use faultline_sim::script::Command;
 use faultline_sim::{Script, Timeline, link, variant_name};
 

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use faultline_course::Lesson;
-use faultline_player::player::Still;
+use faultline_player::rehearsal::Still;
 use faultline_scene::{
     Frame, Layout, Requirements, Screen, WINDOWS, Window, check, frame, plan, plan_comparison,
 };

@@ -3,12 +3,15 @@
 use std::sync::Arc;
 
 use faultline_course::{Lesson, RepairOutcome, Step};
-use faultline_player::player::{CONSEQUENCE_SECONDS, attempt, play_randomly, silent_faults, still_staging};
+use faultline_player::rehearsal::attempt;
+use faultline_player::still_staging;
 use faultline_player::task::{
     Advice, Adviser, Inquiry, MAX_POSITIONS, prepare_job, prove_par, replay_attack,
 };
 use faultline_scene::{Node, Tone};
 
+use super::consequences::{CONSEQUENCE_SECONDS, silent_faults};
+use super::random_play::play_randomly;
 use super::staging::check_stills;
 use super::{LessonCheck, Report, step_subject};
 

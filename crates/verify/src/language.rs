@@ -1,7 +1,7 @@
 //! Checks a lesson's text for raw program values, sentence length and an accurate duration.
 
 use faultline_course::Lesson;
-use faultline_player::player::Rehearsal;
+use faultline_player::rehearsal::Rehearsal;
 
 use super::{LessonCheck, Report};
 use crate::transcript::{Line, Transcript};

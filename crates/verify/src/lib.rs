@@ -8,12 +8,14 @@
 #![allow(missing_docs)]
 
 mod answers;
+mod consequences;
 mod execution;
 pub mod frames;
 mod interaction;
 mod language;
 mod ordering;
 mod play;
+mod random_play;
 mod reference_values;
 mod staging;
 mod summary_map;
@@ -26,7 +28,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use faultline_course::{Lesson, runs};
-use faultline_player::player::{Rehearsal, rehearse};
+use faultline_player::rehearsal::{Rehearsal, rehearse};
 use serde::{Deserialize, Serialize};
 
 pub use self::answers::Positions;

@@ -5,7 +5,7 @@ use faultline_check::manual_order::{default_points, first_mismatch, order_by_poi
 use faultline_check::minimize::minimal_conflict;
 use faultline_check::spec::Model;
 use faultline_course::{Lesson, OrderingTask, Settings};
-use faultline_player::runner::prepare_step;
+use faultline_player::prepare::prepare_step;
 
 /// Returns the history that the learner has to order in `step`.
 pub(crate) fn history(lesson: &Lesson, step: usize) -> Result<History, String> {

@@ -1,7 +1,7 @@
 //! Checks what a rehearsal puts on the stage: the frames, the notes, the outcome banner and their timing.
 
 use faultline_course::{Lesson, Step};
-use faultline_player::player::{Path, Rehearsal, RehearsedRun, Still, rehearse_quiz};
+use faultline_player::rehearsal::{Path, Rehearsal, RehearsedRun, Still, rehearse_quiz};
 use faultline_scene::{Tone, WINDOWS};
 
 use super::{LessonCheck, Report, step_subject};
@@ -30,7 +30,7 @@ pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Repo
     let subject = format!("quiz question {}", question + 1);
     if let Some(staged) = lesson.with_quiz_picture(question) {
         let rehearsal =
-            faultline_player::player::rehearse(&staged.into(), 0).map_err(|error| error.to_string());
+            faultline_player::rehearsal::rehearse(&staged.into(), 0).map_err(|error| error.to_string());
         let result = rehearsal.and_then(|rehearsal| check_stills(&rehearsal.stills));
         report.record(LessonCheck::FramesAreLegible, &format!("{subject}, picture"), result);
     }

@@ -2,7 +2,7 @@
 
 use faultline_check::client_stats::ClientStats;
 use faultline_course::Lesson;
-use faultline_player::runner::{PreparedRun, prepare_dial};
+use faultline_player::prepare::{PreparedRun, prepare_dial};
 
 use super::execution::scripted_runs;
 

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use faultline_course::{Goal, Lesson, Settings, plain_text};
-use faultline_player::player::{AttemptResult, attempt, move_keys};
-use faultline_player::runner::prepare_setup;
+use faultline_player::moves::move_keys;
+use faultline_player::prepare::prepare_setup;
+use faultline_player::rehearsal::{AttemptResult, attempt};
 
 use super::execution::check_link;
 use super::play::first_met;

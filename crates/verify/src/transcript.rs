@@ -10,7 +10,7 @@ use std::sync::Arc;
 use faultline_course::runs::PrepareError;
 use faultline_course::{Block, Choice, Dial, Goal, Inline, Lesson, Prediction, Step, plain_text};
 use faultline_model::Drawing;
-use faultline_player::player::{Path, Rehearsal, RehearsedRun, rehearse};
+use faultline_player::rehearsal::{Path, Rehearsal, RehearsedRun, rehearse};
 use faultline_scene::Casting;
 use faultline_sim::{NodeView, variant_name};
 use serde::Serialize;

@@ -1,9 +1,8 @@
 //! The quiz, which asks one question at a time and ends with a score.
 
 use faultline_course::Question;
-use faultline_player::pictures;
-use faultline_player::player::Input;
 use faultline_player::runner::LessonRunner;
+use faultline_player::{QuestionInput, pictures};
 
 use super::super::card::Choices;
 use super::super::player::LessonPlayer;
@@ -25,17 +24,17 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
     // The stage is hidden unless it shows a run that belongs to the current question.
     let has_run = RwSignal::new(false);
     let show_run = Callback::new(move |question: usize| {
-        player.send(Input::ShowQuizRun(question));
+        player.send(QuestionInput::ShowQuizRun(question));
         has_run.set(true);
     });
     effect(move |_| {
         current.track();
-        untrack(|| player.send(Input::CloseTrial));
+        untrack(|| player.send(QuestionInput::CloseTrial));
         has_run.set(false);
         begin_reading();
     });
     let close = move || {
-        player.send(Input::CloseTrial);
+        player.send(QuestionInput::CloseTrial);
         player.quiz_open.set(false);
         begin_reading();
     };
@@ -57,7 +56,7 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
             });
             let retry = move |_| {
                 current.set(0);
-                player.send(Input::RetryQuiz);
+                player.send(QuestionInput::RetryQuiz);
             };
             return view! {
                 <h1 class="lesson-step-title" tabindex="-1">{tr!("You got {score} of {count} right")}</h1>
@@ -110,7 +109,7 @@ fn ask(player: LessonPlayer, index: usize, question: &Question, show_run: Callba
         })
     };
     let choose = Callback::new(move |option| {
-        player.send(Input::AnswerQuiz(index, option));
+        player.send(QuestionInput::AnswerQuiz { question: index, option });
         request_animation_frame(|| {
             focus_on("#go");
             reveal(".quiz .lesson-said");

@@ -1,7 +1,7 @@
 //! The slides that follow a lesson's steps: the summary, the experiments, the quiz and the link to the lesson.
 
 use faultline_course::{Lesson, Question, all_lessons, plain_text};
-use faultline_player::player::{Slide, Turn};
+use faultline_player::presenter::{Slide, Turn};
 
 use super::super::end::{code, definition};
 use super::super::experiment;

@@ -7,7 +7,7 @@ use faultline_chunk::chunk;
 use faultline_course::{CompileError, Lesson, LessonPart};
 use faultline_homework::{Assignment, AssignmentError, Item};
 use faultline_lab::exercise::Exercise;
-use faultline_player::player::move_keys;
+use faultline_player::moves::move_keys;
 use faultline_player::task::{Referee, Ruling};
 use js_sys::Promise;
 use wasm_bindgen::JsValue;

@@ -6,8 +6,8 @@ use faultline_course::Labels;
 use faultline_lab::exercise::Exercise;
 use faultline_lab::judge::{self, CodeError, Example, Failure, Step};
 use faultline_lab::{Config, Topology, inspect};
+use faultline_player::Input;
 use faultline_player::pacing::{Pacing, PlaybackMode, Playhead};
-use faultline_player::player::Input;
 use faultline_scene::{Arrangement, Banner, Casting, Overlay, Requirements, Target, Tone, describe};
 use faultline_sim::{EventKind, InFlightMessage, Loss, Run, Timeline, VerdictView};
 

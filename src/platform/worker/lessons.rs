@@ -8,7 +8,7 @@ use faultline_catalog as catalog;
 use faultline_chunk::chunk;
 use faultline_course::authoring::{Analysis, Analyzer};
 use faultline_course::{chapters, compile_all, glossary, init_outline, init_presentations};
-use faultline_player::runner;
+use faultline_player::prepare;
 use faultline_verify::Checker;
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
@@ -22,7 +22,7 @@ static REFERENCES: OnceLock<[String; 2]> = OnceLock::new();
 
 thread_local! {
     /// Remembers what succeeded in the previous version of the lesson being edited.
-    static ANALYZER: RefCell<Analyzer> = RefCell::new(Analyzer::new(runner::dry_run));
+    static ANALYZER: RefCell<Analyzer> = RefCell::new(Analyzer::new(prepare::dry_run));
 }
 
 /// A lesson compilation in progress.
@@ -99,7 +99,7 @@ impl LessonJob for Phase {
                 result => {
                     if let Ok(lesson) = &result {
                         // The player reports a failing script if the learner gets to it.
-                        (0..lesson.steps.len()).for_each(|step| drop(runner::dry_run(lesson, step)));
+                        (0..lesson.steps.len()).for_each(|step| drop(prepare::dry_run(lesson, step)));
                     }
                     return Some(LessonResponse::Analyzed(Box::new(Analysis {
                         result,

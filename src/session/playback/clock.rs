@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use faultline_model::MsgId;
-use faultline_player::player::Input;
+use faultline_player::Input;
 use faultline_scene::Gesture;
 
 use super::{Playback, Speed, use_playback};

@@ -13,7 +13,7 @@ use faultline_check::minimize::minimal_conflict;
 use faultline_check::spec::Model;
 use faultline_chunk::chunk;
 use faultline_model::Hue;
-use faultline_player::player::linearization_points;
+use faultline_player::activity::linearization_points;
 use faultline_scene::{Face, art};
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use wasm_bindgen::JsCast;
@@ -56,7 +56,7 @@ pub fn OrderingExercise() -> impl IntoView {
         let operations = untrack(|| run.with_timeline(|timeline| timeline.world().history()))?;
         simplify(&History::from_run(&operations).ok()?).ok()
     });
-    let on_solved = Callback::new(move |()| _ = controller.send(faultline_player::player::Input::Ordered));
+    let on_solved = Callback::new(move |()| _ = controller.send(faultline_player::Input::Ordered));
     move || {
         history.get().map(|history| Exercise::new(history, on_solved).with_solution().view()).unwrap_or_else(
             || {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use faultline_course::{Lesson, content, plain_text};
 use faultline_model::text::escape;
-use faultline_player::player::{Still, rehearse, rehearse_quiz};
+use faultline_player::rehearsal::{Still, rehearse, rehearse_quiz};
 use faultline_scene::{Frame, WINDOWS, Window};
 use faultline_verify::frames::{self, DefectGroup};
 use miette::{IntoDiagnostic, Result, WrapErr, miette};

@@ -4,7 +4,7 @@ use std::fmt::Write;
 use std::path::PathBuf;
 
 use faultline_course::{Lesson, Puzzle, Variant, content};
-use faultline_player::player::move_keys;
+use faultline_player::moves::move_keys;
 use faultline_player::task::generate_variants;
 use faultline_verify::{Checker, Finding};
 use miette::{IntoDiagnostic, Result, WrapErr, miette};

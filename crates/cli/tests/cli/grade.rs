@@ -6,7 +6,7 @@ use std::path::Path;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
 use faultline_homework::{Answer, Assignment, Item, Options, Submission};
-use faultline_player::player::move_keys;
+use faultline_player::moves::move_keys;
 use predicates::prelude::*;
 use predicates::str::contains;
 use serde_json::{Value, json};

@@ -18,9 +18,8 @@ use super::resolve::{Name, Reference};
 use super::{locate, markdown, yaml};
 use crate::Labels;
 use crate::lesson::{
-    Casting, Chart, Choice,   Dial, DialFeedback, ExperimentSummary, ExtraSeries, Goal,
-    LabeledValue, Mistake, Note, NoteAnchor, Prediction, Question, ScriptedRun, Settings, Source, Step,
-    Trial, Variant,
+    Casting, Chart, Choice, Dial, DialFeedback, ExperimentSummary, ExtraSeries, Goal, LabeledValue, Mistake,
+    Note, NoteAnchor, Prediction, Question, ScriptedRun, Settings, Source, Step, Trial, Variant,
 };
 use crate::prose::Inline;
 

@@ -25,6 +25,15 @@ pub(super) struct Fence<'a> {
 }
 
 impl Fence<'_> {
+    /// Fails if the step already gives the learner something to do.
+    fn reject_second_activity(&self, step: &Step) -> CompileResult<()> {
+        if step.rules().is_some() || step.dial.is_some() || step.order.is_some() {
+            let message = "a step can have only one `task`, `repair`, `playground`, `dial` or `order` block";
+            return Diagnostic::err(self.span.clone(), message);
+        }
+        Ok(())
+    }
+
     /// Fails if the step already has a block of this kind.
     fn reject_duplicate(&self, is_duplicate: bool) -> CompileResult<()> {
         if is_duplicate {
@@ -62,24 +71,24 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
             step.outcome = rules.into_iter().map(|rule| context.outcome_rule(rule)).collect();
         }
         "task" => {
-            fence.reject_duplicate(step.task.is_some())?;
+            fence.reject_second_activity(step)?;
             step.task = Some(context.task(context.parse()?));
         }
         "repair" => {
-            fence.reject_duplicate(step.dial.is_some())?;
+            fence.reject_second_activity(step)?;
             step.dial = Some(context.repair(context.parse()?)?);
         }
         "playground" => {
-            fence.reject_duplicate(step.playground.is_some())?;
+            fence.reject_second_activity(step)?;
             step.playground = Some(context.playground(context.parse()?));
         }
         "again" => step.follow_ups.push(context.follow_up(context.parse()?)?),
         "dial" => {
-            fence.reject_duplicate(step.dial.is_some())?;
+            fence.reject_second_activity(step)?;
             step.dial = Some(context.dial(context.parse()?)?);
         }
         "order" => {
-            fence.reject_duplicate(step.order.is_some())?;
+            fence.reject_second_activity(step)?;
             let OrderForm { possible } = context.parse()?;
             step.order = Some(OrderingTask { linearizable: possible });
         }

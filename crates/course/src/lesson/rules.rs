@@ -174,12 +174,16 @@ impl Step {
         self.has_prediction() && self.task.is_some() && !self.has_script()
     }
 
+    /// Returns `true` if the learner answers the step's prediction by tapping a machine.
+    pub fn is_answered_on_stage(&self) -> bool {
+        self.prediction.iter().flat_map(|it| &it.options).any(|it| it.node.is_some())
+    }
+
     /// Returns the kind of step that `window.faultline.lesson()` and `faultline lessons` report.
     pub fn kind(&self) -> &'static str {
-        let is_on_stage = self.prediction.iter().flat_map(|it| &it.options).any(|it| it.node.is_some());
         match &self.dial {
             _ if self.playground.is_some() => "playground",
-            _ if is_on_stage => "stage-prediction",
+            _ if self.is_answered_on_stage() => "stage-prediction",
             _ if !self.goals.is_empty() || self.order.is_some() => "task",
             Some(dial) if dial.repairs.is_some() => "repair",
             Some(dial) if !dial.buttons => "slider",

@@ -9,7 +9,7 @@ use faultline_homework::{
     Titles, grade_design, grade_exercise, grade_puzzle,
 };
 use faultline_lab::exercise::{builtin, reference_solutions};
-use faultline_player::player::move_keys;
+use faultline_player::moves::move_keys;
 use faultline_sim::link;
 use faultline_system::{Problem, SharedDesign};
 use rawzip::{CompressionMethod, ZipArchiveWriter};

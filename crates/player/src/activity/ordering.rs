@@ -4,26 +4,35 @@ use faultline_check::history::History;
 use faultline_check::linear::{Consistency, OrderChecker, OrderVerdict};
 use faultline_check::manual_order::default_points;
 
-use super::Player;
+use crate::context::Context;
 use crate::runner::Phase;
+use crate::{RunId, question};
 
 /// The memory for finding a valid order. An exercise has only a handful of operations.
 const MEMORY_LIMIT: usize = 16 << 20;
 
-impl Player {
-    /// Returns `true` if the ordering exercise replaces the stage. A demonstration first plays the run behind it.
-    pub fn shows_ordering(&self) -> bool {
-        let is_due = match &self.playback {
-            Some(playback) if self.is_demonstrating => playback.has_finished,
-            _ => self.runner.phase() > Phase::Watch,
-        };
-        is_due && self.step().is_some_and(|step| step.order.is_some())
-    }
+/// The state of the exercise. The page holds the learner's points.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OrderingState {
+    Unsolved,
+    /// A presentation or a demonstration displays the solution.
+    Revealed,
+}
 
-    /// Returns `true` if the ordering exercise should display its solution.
-    pub fn shows_order_solution(&self) -> bool {
-        self.visit.shows_order
+impl OrderingState {
+    /// Returns `true` if the exercise replaces the stage. A demonstration first plays the run behind it.
+    pub(crate) fn is_due(cx: &Context) -> bool {
+        match &cx.run {
+            Some(run) if run.id == RunId::Quiz => false,
+            Some(run) if cx.is_demonstrating => run.has_finished,
+            _ => cx.runner.phase() > Phase::Watch,
+        }
     }
+}
+
+pub(super) fn complete(cx: &mut Context) {
+    cx.runner.finish(Phase::Adjust);
+    question::conclude(cx);
 }
 
 /// Returns a linearization point for each operation, as a fractional event number, or `None` if `history` isn't

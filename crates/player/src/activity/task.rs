@@ -1,346 +1,381 @@
-//! The learner's attempts at a step's goals.
+//! An open task, in which time stands still between the learner's moves.
 //!
-//! In a *task*, time is paused between moves. In a playground, the learner injects faults while time runs.
+//! ```text
+//! Deciding ──move──► Playing ──its last frame──► Won, Lost, or Deciding again
+//! ```
+//!
+//! A move is executed at once and then played back. Its goals are earned at once too, so that leaving early loses nothing,
+//! but its verdict waits for the last frame.
 
-use faultline_course::runs::PrepareError;
-use faultline_course::{Inline, Settings, plain_text};
+use faultline_course::moves::{OpenMove, Spent};
+use faultline_course::{Inline, Rules, Settings, plain_text};
 use faultline_i18n::tr;
-use faultline_sim::{Action, Intervention, Timeline};
+use faultline_sim::Timeline;
 
-use super::moves::{Move, add_labels, available, play_opening};
-use super::{Command, Player, RunId};
-use crate::pacing::Advance;
-use crate::runner::{Phase, prepare_setup};
+use super::Hints;
+use crate::context::Context;
+use crate::hands::Offer;
+use crate::moves::{Move, add_labels, available, play_opening};
+use crate::playback::Animation;
+use crate::prepare::prepare_setup;
+use crate::runner::{LessonRunner, Phase};
+use crate::staging::bare_scene;
+use crate::{AttemptInput, Command, Feedback, GoalCost, Input, Question, Result, RunId, WatchReport};
 
 /// The limit for the screen time of one move and its consequences, not counting notes.
 const MAX_MOVE_MS: f64 = 6_000.0;
 /// The factor on the screen time of a move. Learners needn't study a delivery that they made themselves.
 const MOVE_TIME_SCALE: f64 = 0.5;
 
-impl Player {
-    /// Returns `true` if the run on the stage is an attempt in paused time.
-    pub fn is_task(&self) -> bool {
-        self.run_id() == Some(RunId::Attempt) && self.step().is_some_and(|step| step.task.is_some())
-    }
+#[derive(Clone)]
+enum Turn {
+    /// The learner chooses among these moves.
+    Deciding(Vec<Move>),
+    /// A move that was chosen from `before` plays out, and `after` will be offered next.
+    Playing {
+        before: Vec<Move>,
+        after: Vec<Move>,
+    },
+    Won,
+    /// The attempt has ended with this feedback.
+    Lost(Vec<Inline>),
+}
 
+/// A win, known from the moment that its move is made.
+#[derive(Clone, Copy)]
+pub struct Win {
+    /// The number of events in the run, up to the end of the move.
+    pub length: u32,
+    /// The stars that it earns in a puzzle.
+    pub stars: Option<u8>,
+}
+
+/// The learner's attempts at a task.
+#[derive(Clone)]
+pub struct TaskState {
+    rules: Rules,
+    /// The index of the step, or `None` for an attack on a repair.
+    step: Option<usize>,
+    /// The moves that a puzzle's variant starts with, which can't be undone.
+    opening: Vec<Move>,
+    /// The learner's moves, each with the cursor position before it.
+    made: Vec<(Move, u32)>,
+    turn: Turn,
+    /// The move that the learner chose while an earlier one was still playing.
+    queued: Option<OpenMove>,
+    win: Option<Win>,
+    /// The goals that any attempt has earned. The runner gets them only with the verdict.
+    pub(crate) earned: Vec<(String, GoalCost)>,
+    hints: Hints,
+}
+
+/// Queries.
+impl TaskState {
     /// Returns the moves of the last decision, or none once the attempt is over.
     pub fn moves(&self) -> &[Move] {
-        if self.is_task() && self.visit.result.is_none() { &self.visit.moves } else { &[] }
-    }
-
-    /// Returns the keys of the moves that the learner has made in this attempt, in order.
-    pub fn moves_made(&self) -> impl Iterator<Item = &str> {
-        self.visit.moves_made.iter().map(|(made, _)| made.key.as_str())
+        match &self.turn {
+            Turn::Deciding(moves) | Turn::Playing { before: moves, .. } => moves,
+            Turn::Won | Turn::Lost(_) => &[],
+        }
     }
 
     /// Returns the moves that were made before the learner took over.
     pub fn opening(&self) -> &[Move] {
-        &self.visit.opening
+        &self.opening
     }
 
-    /// Returns the moves that lead from the task's setup to the current position.
-    pub(super) fn history(&self) -> impl Iterator<Item = &Move> {
-        self.visit.opening.iter().chain(self.visit.moves_made.iter().map(|(made, _)| made))
+    /// Returns the keys of the moves that the learner has made in this attempt, in order.
+    pub fn moves_made(&self) -> impl Iterator<Item = &str> {
+        self.made.iter().map(|(made, _)| made.key.as_str())
     }
 
-    /// Returns the length of the run that earned a goal in this attempt, as soon as that is certain.
-    pub fn winning_length(&self) -> Option<u32> {
-        self.playback.as_ref()?.winning_length
+    /// Returns the keys of the moves that lead from the task's setup to the current position.
+    fn history(&self) -> Vec<String> {
+        self.opening.iter().map(|it| it.key.as_str()).chain(self.moves_made()).map(str::to_owned).collect()
     }
 
-    /// Returns `true` if the task is paused for the learner's next move.
-    pub fn awaits_move(&self, timeline: &Timeline) -> bool {
-        !self.moves().is_empty()
-            && self.playback.as_ref().is_some_and(|it| it.has_finished && it.is_at_end(timeline))
+    fn last_move(&self) -> Option<&Move> {
+        self.made.last().map(|(made, _)| made).or(self.opening.last())
     }
 
-    /// Returns `true` if the learner has intervened in this attempt.
-    pub fn has_acted(&self, timeline: &Timeline) -> bool {
-        self.last_intervention(timeline).is_some() || self.is_task() && !self.visit.moves_made.is_empty()
+    /// Returns the legal moves. While one plays out, those are the moves that will follow it.
+    pub fn offer(&self) -> Offer<'_> {
+        let moves = match &self.turn {
+            Turn::Deciding(moves) | Turn::Playing { after: moves, .. } if self.win.is_none() => {
+                moves.iter().map(|it| it.open).collect()
+            }
+            _ => vec![],
+        };
+        let spent = self.last_move().map_or_else(Spent::default, |made| made.spent);
+        Offer { rules: Some(&self.rules), moves, spent, ..Offer::default() }
     }
 
-    /// Returns the feedback on a failed attempt or dial value.
-    pub fn feedback(&self) -> Option<Vec<Inline>> {
-        if let Some(Err(feedback)) = &self.visit.result {
-            return Some(feedback.clone());
-        }
-        self.dial_feedback(self.visit.value?)
+    pub fn is_over(&self) -> bool {
+        matches!(self.turn, Turn::Won | Turn::Lost(_))
     }
 
-    /// Returns the feedback on a dial value that has been tried and has failed.
-    pub fn dial_feedback(&self, value: usize) -> Option<Vec<Inline>> {
-        let dial = self.step()?.dial.as_ref().filter(|_| self.dial_result(value) == Some(false))?;
-        if dial.repairs.is_some() {
-            return self.repair_report(value);
-        }
-        // If no value works, trying one is exploration, not a mistake.
-        let is_open = self.runner.phase() == Phase::Adjust;
-        let is_mistake = is_open && dial.no_solution_label.is_empty() && !self.is_baseline(value);
-        if !is_open && !dial.no_solution_label.is_empty() {
-            // Feedback on an earlier try would read as a reply to the right answer.
+    /// Returns `true` once a win has had its verdict.
+    pub fn is_won(&self) -> bool {
+        matches!(self.turn, Turn::Won)
+    }
+
+    pub fn win(&self) -> Option<Win> {
+        self.win
+    }
+
+    /// Returns the feedback on a failed attempt.
+    pub fn feedback(&self) -> Option<&[Inline]> {
+        if let Turn::Lost(feedback) = &self.turn { Some(feedback) } else { None }
+    }
+
+    pub fn hints(&self) -> &Hints {
+        &self.hints
+    }
+
+    /// Returns the move that a hint circles.
+    pub fn hinted_move(&self) -> Option<&Move> {
+        let key = self.hints.next_move()?;
+        self.moves().iter().find(|it| it.key == key)
+    }
+
+    /// Compares the winning attempt with the shortest one.
+    pub fn win_summary(&self, runner: &LessonRunner) -> Option<String> {
+        // A task that tests a prediction is an experiment, and has no shortest way. A puzzle shows its stars instead.
+        if !self.is_won() || runner.current_step()?.has_prediction() || runner.puzzle().is_some() {
             return None;
         }
-        let fallback = if dial.buttons {
-            tr!("That doesn’t work. Try another.")
-        } else {
-            tr!("Now try another value.")
-        };
-        let text = dial.feedback_for(value).or(is_mistake.then_some(fallback))?;
-        Some(vec![Inline::Text(text.to_owned())])
-    }
-
-    /// Returns the index of the first open goal, if it has another hint.
-    fn hinted_goal(&self) -> Option<usize> {
-        let goals = &self.step()?.goals;
-        let index = goals.iter().position(|goal| self.runner.goal_cost(&goal.id).is_none())?;
-        let has_another = self.runner.revealed_hints(&goals[index].id) < goals[index].hints.len();
-        (self.runner.phase() == Phase::Solve && has_another).then_some(index)
-    }
-
-    /// Returns `true` if there is another hint: one of the author's, or else the next move. Dares have their own.
-    pub fn has_hint(&self) -> bool {
-        self.step().is_some_and(|step| step.playground.is_none())
-            && (self.hinted_goal().is_some() || self.has_move_hint())
-    }
-
-    /// Returns the cost of a hint, between the learner's first request for one and the second.
-    pub fn hint_warning(&self) -> Option<&'static str> {
-        (self.visit.knows_hint_cost && self.runner.hint_costs_star())
-            .then(|| tr!("A hint limits this puzzle to two stars. Press Hint again to take it."))
-    }
-
-    /// Returns the stars that this attempt at a puzzle has earned, once its verdict is in.
-    pub fn stars(&self) -> Option<u8> {
-        self.visit.stars.filter(|_| self.visit.result == Some(Ok(())))
-    }
-
-    pub(super) fn reveal_hint(&mut self) {
-        if self.runner.hint_costs_star() && !std::mem::replace(&mut self.visit.knows_hint_cost, true) {
-            return self.commands.extend(self.hint_warning().map(|text| Command::Conclude(text.to_owned())));
+        let (advice, count) = (self.hints.advice()?, self.made.len());
+        match advice.fewest.filter(|fewest| advice.is_exhaustive && *fewest > 1)? {
+            fewest if count <= fewest => Some(tr!("You did it in {count} moves, the fewest possible.")),
+            fewest => Some(tr!("You did it in {count} moves. It can also be done in {fewest}.")),
         }
-        self.runner.record_hint();
-        if let Some(index) = self.hinted_goal() {
-            return self.reveal_hint_for(index);
+    }
+}
+
+/// Transitions.
+impl TaskState {
+    pub(super) fn new(rules: &Rules, step: Option<usize>) -> TaskState {
+        TaskState {
+            rules: rules.clone(),
+            step,
+            opening: vec![],
+            made: vec![],
+            turn: Turn::Deciding(vec![]),
+            queued: None,
+            win: None,
+            earned: vec![],
+            hints: Hints::default(),
         }
-        self.visit.wants_hint = true;
-        self.commands.extend(self.hinted_move().map(|next| Command::Announce(next.label.clone())));
     }
 
-    pub(super) fn reveal_hint_for(&mut self, index: usize) {
-        let lesson = self.lesson.clone();
-        let Some(goal) = lesson.steps.get(self.runner.step_index()).and_then(|step| step.goals.get(index))
-        else {
-            return;
-        };
-        let hint = self.runner.reveal_hint(&goal.id).checked_sub(1).and_then(|last| goal.hints.get(last));
-        self.commands.extend(hint.map(|hint| Command::Announce(plain_text(hint))));
+    pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
+        match cx.runner.phase() {
+            Phase::Solve | Phase::Done if !cx.step().has_script() => self.begin(cx),
+            Phase::Solve if !cx.step().has_prediction() => self.begin(cx),
+            _ => cx.load_main(),
+        }
     }
 
-    /// Starts a new attempt at the learner's request. A playground starts running.
-    pub(super) fn restart(&mut self) -> Result<(), PrepareError> {
-        self.begin_attempt()?;
-        self.start_playground();
-        Ok(())
-    }
-
-    pub(super) fn begin_attempt(&mut self) -> Result<(), PrepareError> {
-        let (lesson, step) = (self.lesson.clone(), self.runner.step_index());
-        let mut run = prepare_setup(&lesson, step, &self.overrides)?;
-        self.visit.opening = play_opening(&lesson, step, &mut run.timeline)?;
-        if self.runner.puzzle().is_some() {
-            self.visit.earned.clear();
-            self.runner.reopen_puzzle();
-        }
-        let is_task = self.step().is_some_and(|step| step.task.is_some());
-        let decision = is_task.then(|| run.timeline.copy_until(run.timeline.cursor()));
-        self.visit.moves_made.clear();
-        self.visit.queued_move = None;
-        (self.visit.controls, self.visit.picked) = (vec![], None);
-        self.visit.is_off_track = false;
-        self.load(RunId::Attempt, run);
-        if let Some(decision) = decision {
-            self.pause_for_move(&decision);
-        }
-        Ok(())
-    }
-
-    /// Makes the cursor the task's current decision.
-    fn pause_for_move(&mut self, timeline: &Timeline) {
-        if let Some(playback) = &mut self.playback {
-            (playback.end, playback.has_finished) = (Some(timeline.cursor()), true);
-        }
-        let Some(rules) = self.step().and_then(|step| step.task.as_ref()) else { return };
-        let mut moves = available(timeline, rules, self.history().last());
-        add_labels(&mut moves, rules, &self.scene(timeline));
-        (self.visit.moves, self.visit.next_moves, self.visit.wants_hint) = (moves, None, false);
-        (self.visit.knows_hint_cost, self.visit.stars) = (false, None);
-    }
-
-    pub(super) fn make_move(&mut self, key: &str, timeline: &Timeline) -> Result<(), PrepareError> {
-        let Some(chosen) = Move::find(self.moves(), key) else { return Ok(()) };
-        self.visit.queued_move = Some(chosen.open);
-        if !self.awaits_move(timeline) {
-            self.commands.push(Command::Play);
-        }
-        self.make_queued_move(timeline)
-    }
-
-    /// At a decision, makes the queued move if it's still possible.
-    pub(super) fn make_queued_move(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
-        if !self.awaits_move(timeline) && !self.moves().is_empty() {
-            return Ok(());
-        }
-        let (queued, lesson) = (self.visit.queued_move.take(), self.lesson.clone());
-        let chosen = self.moves().iter().find(|it| Some(it.open) == queued).cloned();
-        let rules = lesson.steps.get(self.runner.step_index()).and_then(|step| step.task.as_ref());
-        let (Some(chosen), Some(rules)) = (chosen, rules) else {
-            let text = || tr!("Too late: your last move had already played out").to_owned();
-            self.commands.extend(queued.map(|_| Command::Remark(None, text())));
-            return Ok(());
-        };
-        let mut next = chosen.apply(timeline, rules)?;
-        self.visit.next_moves = Some(available(&next, rules, Some(&chosen)));
-        self.visit.moves_made.push((chosen, timeline.cursor()));
-        let end = next.cursor();
-        self.earn_goals_of_move(&mut next, timeline.cursor());
-        next.seek(timeline.cursor());
-        self.visit.wants_hint = false;
-        let time_scale = if rules.flow.0 == 0 { MOVE_TIME_SCALE } else { 1.0 };
-        if let Some(playback) = &mut self.playback {
-            playback.restart_clock();
-            (playback.end, playback.has_finished, playback.pacing.time_scale) =
-                (Some(end), false, time_scale);
-            playback.pacing.limit_to(MAX_MOVE_MS, &next, end);
-        }
-        self.commands.extend([Command::Load(Box::new(next)), Command::Play]);
-        Ok(())
-    }
-
-    /// Earns the goals that `run` meets after position `start`. A move's banner can appear before its goal is met.
-    fn earn_goals_of_move(&mut self, run: &mut Timeline, start: u32) {
-        let is_judged = self.is_judged();
-        let Some(playback) = self.playback.as_mut().filter(|_| is_judged) else { return };
-        let (mut watcher, end, known) = (playback.watcher.clone(), run.cursor(), self.visit.earned.len());
-        run.seek(start);
-        while run.cursor() < end && run.step().is_some() {
-            self.visit.earned.extend(watcher.observe(run).goals);
-        }
-        if self.visit.earned.len() > known {
-            playback.winning_length = Some(end);
-            // Par says nothing about a run that the workbench or the URL has changed.
-            if !self.visit.is_off_track && self.overrides == Settings::default() {
-                self.visit.stars = self.runner.record_win(self.visit.moves_made.len() as u32);
+    pub(super) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
+        match input {
+            Input::Attempt(AttemptInput::Reset) => self.begin(cx)?,
+            Input::Attempt(AttemptInput::Hint) => {
+                self.hints.reveal(cx);
+                if let Some(next) = self.hinted_move() {
+                    cx.show(Feedback::Announcement(next.label.clone()));
+                }
             }
-            let moves = self.history().map(|it| it.key.as_str()).collect::<Vec<_>>().join("\n");
-            self.runner.record_attack(&self.visit.earned[known].0, moves);
-            self.commands.push(Command::Save);
-        }
-    }
-
-    /// Returns the learner's last intervention before the cursor in this attempt, unless it's too old to undo.
-    fn last_intervention<'t>(&self, timeline: &'t Timeline) -> Option<&'t Intervention> {
-        let (start, _) = self.start().filter(|_| self.run_id() == Some(RunId::Attempt))?;
-        let is_by_hand =
-            |it: &&Intervention| it.after < timeline.cursor() && !timeline.is_planned(it.after + 1);
-        timeline
-            .interventions()
-            .iter()
-            .rev()
-            .find(is_by_hand)
-            .filter(|last| last.after >= start.max(timeline.start()))
-    }
-
-    pub(super) fn undo(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
-        if self.visit.queued_move.take().is_some() {
-            return Ok(());
-        }
-        let last_move = if self.is_task() { self.visit.moves_made.pop() } else { None };
-        let (length, time) = match (last_move, self.last_intervention(timeline)) {
-            (Some((_, before)), _) => (before, None),
-            (None, Some(last)) => {
-                // Cutting or healing a link takes one intervention per direction.
-                let is_other_half = match (&last.action, timeline.action_at(last.after)) {
-                    (Action::Cut(a, b), Some(Action::Cut(c, d)))
-                    | (Action::Heal(a, b), Some(Action::Heal(c, d))) => {
-                        (a, b) == (d, c) && self.start().is_some_and(|(start, _)| last.after > start)
-                    }
-                    _ => false,
+            Input::Attempt(AttemptInput::Replay(moves)) => {
+                cx.runner.record_hint();
+                cx.load_demonstration(&moves)?;
+                cx.commands.push(Command::Play);
+            }
+            // The other inputs are about the attempt, so it has to be on the stage.
+            _ if cx.run_id() != Some(RunId::Attempt) => {}
+            Input::Attempt(AttemptInput::Move(key)) => {
+                let Some(chosen) = Move::find(self.moves(), &key) else { return Ok(()) };
+                self.queued = Some(chosen.open);
+                cx.commands.extend((!is_at_decision(cx, timeline)).then_some(Command::Play));
+                self.make_queued_move(cx, timeline)?;
+            }
+            Input::Attempt(AttemptInput::Undo) if self.queued.is_some() => self.queued = None,
+            Input::Attempt(AttemptInput::Undo) => self.undo(cx, timeline),
+            Input::Attempt(AttemptInput::Backtrack) => {
+                let Some(count) = self.hints.advice().and_then(|advice| advice.last_winnable) else {
+                    return Ok(());
                 };
-                (last.after - u32::from(is_other_half), Some(last.at).filter(|_| !self.is_task()))
+                self.queued = None;
+                self.made.truncate(count.saturating_sub(self.opening.len()) + 1);
+                self.undo(cx, timeline);
             }
-            (None, None) => return Ok(()),
-        };
-        let earlier = timeline.copy_until(length);
-        self.visit.result = None;
-        if let Some(playback) = &mut self.playback {
-            playback.restart_clock();
-            playback.watcher.observe(&earlier);
-            (playback.end, playback.mistake, playback.goals_met) = (None, None, vec![]);
-            playback.winning_length = None;
+            Input::Advise(inquiry, advice) => self.hints.accept(inquiry, advice, cx),
+            Input::Tick(_) | Input::Seek => self.make_queued_move(cx, timeline)?,
+            _ => {}
         }
-        if self.is_task() {
-            self.pause_for_move(&earlier);
-        }
-        self.commands
-            .extend([Command::Load(Box::new(earlier)), Command::Announce(tr!("Undone.").to_owned())]);
-        self.commands.extend(time.map(|time| {
-            Command::Advance(Advance {
-                time_us: time.0 as f64,
-                limit: Some(length),
-                is_last: true,
-                skipped: None,
-            })
-        }));
         Ok(())
     }
 
-    /// Returns `true` if the run on the stage is checked against the step's goals. With other knobs than the
-    /// step's own, a goal would mean something else.
-    pub(super) fn is_judged(&self) -> bool {
-        match self.run_id() {
-            Some(RunId::Demonstration) => true,
-            Some(RunId::Attempt) => self.runner.phase() >= Phase::Solve && self.overrides.set.is_empty(),
-            _ => false,
+    /// Starts a new attempt.
+    pub(super) fn begin(&mut self, cx: &mut Context) -> Result {
+        let mut run = prepare_setup(&cx.lesson, cx.step_index(), &cx.overrides)?;
+        self.opening = play_opening(&cx.lesson, cx.step_index(), &mut run.timeline)?;
+        (self.made, self.queued) = (vec![], None);
+        self.hints.follow(self.step.filter(|_| cx.overrides == Settings::default()));
+        if cx.runner.puzzle().is_some() {
+            self.earned.clear();
+            cx.runner.reopen_puzzle();
         }
+        let start = run.timeline.copy_until(run.timeline.cursor());
+        cx.load(RunId::Attempt, run);
+        self.await_move(cx, &start);
+        Ok(())
     }
 
-    /// Gives the verdict on the goals and mistakes since the last one. Returns `true` if there was any.
-    pub(super) fn judge(&mut self, timeline: &Timeline) -> bool {
-        let is_task = self.is_task();
-        let Some(playback) = &mut self.playback else { return false };
-        let (goals_met, mistake) = (std::mem::take(&mut playback.goals_met), playback.mistake.take());
-        if !goals_met.is_empty() {
-            playback.winning_length.get_or_insert(timeline.cursor());
+    /// Makes the cursor the current decision.
+    fn await_move(&mut self, cx: &mut Context, timeline: &Timeline) {
+        if let Some(run) = &mut cx.run {
+            (run.end, run.has_finished) = (Some(timeline.cursor()), true);
         }
-        for (goal, cost) in &goals_met {
-            self.runner.complete_goal(goal, *cost);
+        let mut moves = available(timeline, &self.rules, self.last_move());
+        add_labels(&mut moves, &self.rules, &bare_scene(&cx.lesson, cx.step_index(), timeline));
+        (self.turn, self.win) = (Turn::Deciding(moves), None);
+        self.hints.move_to(self.history());
+    }
+
+    /// Makes a move, cutting the previous one short. An animation never makes the learner wait.
+    pub(super) fn make_move_now(
+        &mut self,
+        chosen: OpenMove,
+        cx: &mut Context,
+        timeline: &Timeline,
+    ) -> Result {
+        self.queued = Some(chosen);
+        if !is_at_decision(cx, timeline) && !cx.skip_to_end(timeline) {
+            cx.finish_run(timeline);
+            self.judge(cx, timeline);
         }
-        if self.visit.result.is_some() && (is_task || goals_met.is_empty()) {
-            return true;
+        self.make_queued_move(cx, timeline)
+    }
+
+    /// Once the previous move has played out, makes the queued one if it's still possible.
+    fn make_queued_move(&mut self, cx: &mut Context, timeline: &Timeline) -> Result {
+        let is_due = self.is_over() || is_at_decision(cx, timeline);
+        let Some(queued) = self.queued.take_if(|_| is_due) else { return Ok(()) };
+        let Some(chosen) = self.moves().iter().find(|it| it.open == queued).cloned() else {
+            cx.show(Feedback::Remark(
+                None,
+                tr!("Too late: your last move had already played out").to_owned(),
+            ));
+            return Ok(());
+        };
+        let mut next = chosen.apply(timeline, &self.rules)?;
+        let (start, end) = (timeline.cursor(), next.cursor());
+        self.turn = Turn::Playing {
+            before: self.moves().to_vec(),
+            after: available(&next, &self.rules, Some(&chosen)),
+        };
+        self.made.push((chosen, start));
+        self.hints.move_to(self.history());
+        self.earn_goals(cx, &mut next, start);
+        next.seek(start);
+        if let Some(run) = &mut cx.run {
+            (run.end, run.has_finished, run.animation) = (Some(end), false, Animation::default());
+            run.pacing.time_scale = if self.rules.flow.0 == 0 { MOVE_TIME_SCALE } else { 1.0 };
+            run.pacing.limit_to(MAX_MOVE_MS, &next, end);
         }
-        if !goals_met.is_empty() {
-            self.visit.result = (self.runner.phase() == Phase::Done).then_some(Ok(()));
-            let verdict = tr!("Done. {verdict}", verdict = self.verdict());
-            self.commands.extend([Command::Celebrate, Command::Conclude(verdict)]);
-        } else if let Some((goal, index)) = mistake {
-            let feedback = self.step().map(|step| step.goals[goal].mistakes[index].feedback.clone());
-            self.fail(feedback.unwrap_or_default());
+        cx.commands.extend([Command::Load(Box::new(next)), Command::Play]);
+        Ok(())
+    }
+
+    /// Earns the goals that `timeline` meets between position `start` and its cursor.
+    fn earn_goals(&mut self, cx: &mut Context, timeline: &mut Timeline, start: u32) {
+        let Some(run) = cx.run.as_ref().filter(|_| cx.counts_goals()) else { return };
+        let (mut watcher, length, mut goals) = (run.watcher.clone(), timeline.cursor(), vec![]);
+        timeline.seek(start);
+        while timeline.cursor() < length && timeline.step().is_some() {
+            goals.extend(watcher.observe(timeline).goals);
         }
-        if is_task && self.visit.result.is_none() {
-            self.pause_for_move(timeline);
-            if self.visit.moves.is_empty() {
-                let text = tr!("No moves are left, and the goal isn’t met. Undo a move, or reset.");
-                self.fail(vec![Inline::Text(text.to_owned())]);
+        let Some((goal, _)) = goals.first() else { return };
+        cx.runner.record_attack(goal, self.history().join("\n"));
+        // Par says nothing about a run that the workbench or the URL has changed.
+        let stars =
+            if self.hints.is_following() { cx.runner.record_win(self.made.len() as u32) } else { None };
+        self.win = Some(Win { length, stars });
+        self.earned.extend(goals);
+    }
+
+    fn undo(&mut self, cx: &mut Context, timeline: &Timeline) {
+        let Some(run) = &mut cx.run else { return };
+        let before_move = self.made.pop().map(|(_, before)| before);
+        let Some(length) = before_move.or_else(|| Some(run.undo_point(timeline)?.0)) else { return };
+        let earlier = run.truncate(timeline, length);
+        self.await_move(cx, &earlier);
+        cx.commands.push(Command::Load(Box::new(earlier)));
+        cx.show(Feedback::Announcement(tr!("Undone.").to_owned()));
+    }
+
+    pub(super) fn on_event(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
+        let (cursor, counts_goals) = (timeline.cursor(), cx.counts_goals());
+        let Some(run) = &mut cx.run else { return };
+        if run.id == RunId::Attempt && cursor == timeline.len() && run.end != Some(cursor) {
+            // The workbench has changed the run, so its moves no longer describe it.
+            self.made.retain(|(_, before)| *before < cursor);
+            self.hints.follow(None);
+            self.turn = Turn::Deciding(self.moves().to_vec());
+            (run.end, run.has_finished) = (Some(cursor), false);
+        }
+        match run.id {
+            RunId::Attempt if counts_goals => self.earned.extend(report.goals.iter().cloned()),
+            // A move plays out first, but a demonstration ends at once.
+            RunId::Demonstration => {
+                let is_new = |(goal, _): &(String, GoalCost)| cx.runner.goal_cost(goal).is_none();
+                if !report.mistakes.is_empty() || report.goals.iter().any(is_new) {
+                    run.end = Some(cursor);
+                }
             }
+            _ => return,
         }
-        !goals_met.is_empty() || mistake.is_some()
+        run.unjudged.append(report);
     }
 
-    fn fail(&mut self, feedback: Vec<Inline>) {
-        if self.runner.phase() == Phase::Solve {
-            self.runner.record_failure();
+    /// Gives the verdict on the move that has just played out.
+    pub(super) fn judge(&mut self, cx: &mut Context, timeline: &Timeline) {
+        let Some(run) = &mut cx.run else { return };
+        let WatchReport { goals, mistakes, .. } = std::mem::take(&mut run.unjudged);
+        for (goal, cost) in &goals {
+            cx.runner.complete_goal(goal, *cost);
         }
-        self.commands.push(Command::Conclude(plain_text(&feedback)));
-        self.visit.result = Some(Err(feedback));
+        if self.is_over() {
+            return;
+        }
+        if !goals.is_empty() {
+            cx.show(Feedback::Win);
+            cx.show(Feedback::Verdict(tr!("Done. {verdict}", verdict = Question { cx }.verdict(None))));
+            if cx.runner.phase() == Phase::Done {
+                self.win.get_or_insert(Win { length: timeline.cursor(), stars: None });
+                self.turn = Turn::Won;
+                return;
+            }
+        } else if let Some(&(goal, mistake)) = mistakes.first() {
+            return self.lose(cx.step().goals[goal].mistakes[mistake].feedback.clone(), cx);
+        }
+        self.await_move(cx, timeline);
+        if self.moves().is_empty() {
+            let text = tr!("No moves are left, and the goal isn’t met. Undo a move, or reset.");
+            self.lose(vec![Inline::Text(text.to_owned())], cx);
+        }
     }
+
+    fn lose(&mut self, feedback: Vec<Inline>, cx: &mut Context) {
+        if cx.runner.phase() == Phase::Solve {
+            cx.runner.record_failure();
+        }
+        cx.show(Feedback::Verdict(plain_text(&feedback)));
+        self.turn = Turn::Lost(feedback);
+    }
+}
+
+/// Returns `true` if the last move has played out, and hasn't been rewound.
+fn is_at_decision(cx: &Context, timeline: &Timeline) -> bool {
+    cx.run.as_ref().is_some_and(|run| run.has_finished && run.is_at_end(timeline))
 }

@@ -1,11 +1,13 @@
 use faultline_course::{
-    Arrangement, Choice,   Dial, Goal, Inline, LabeledValue, Labels, Mistake, Note,
-    NoteAnchor, Prediction, Question, QuestionKind, ScriptedRun, Setting, Settings, Stage, Trial,
+    Arrangement, Choice, Dial, Goal, Inline, LabeledValue, Labels, Mistake, Note, NoteAnchor, Prediction,
+    Question, QuestionKind, ScriptedRun, Setting, Settings, Stage, Trial,
 };
 use faultline_sim::{CountRange, Predicate};
 use proptest::prelude::*;
 
 use super::*;
+use crate::prepare::*;
+use crate::{WatchReport, Watcher};
 
 mod links;
 mod scenes;

@@ -7,8 +7,9 @@ use faultline_scene::Gesture;
 use faultline_sim::Timeline;
 use faultline_sim::script::FailureReason;
 
-use crate::player::{Move, move_keys, move_label, replay_move};
-use crate::runner::{PreparedRun, Watcher, prepare_setup};
+use crate::Watcher;
+use crate::moves::{Move, move_keys, move_label, replay_move};
+use crate::prepare::{PreparedRun, prepare_setup};
 
 /// The maximum number of moves with which a run is brought to its end after an attack.
 const MAX_CLOSING_MOVES: usize = 24;

@@ -14,8 +14,8 @@ use faultline_model::{Duration, StableHasher, Time};
 use faultline_sim::{Action, ActionCounts, ActionError, AnyWorld, Moment, Predicate, Progress};
 
 use super::solution::Solution;
-use crate::player::{Move, move_keys};
-use crate::runner::prepare_setup;
+use crate::moves::{Move, move_keys};
+use crate::prepare::prepare_setup;
 
 /// The number of positions at which a search gives up.
 pub const MAX_POSITIONS: usize = 20_000;

@@ -8,11 +8,13 @@ use faultline_model::NodeId;
 use faultline_scene::{Gesture, Target};
 
 use super::remote::COURSE;
-use crate::player::playback::{FORGOTTEN_EVENTS, REWIND_EVENTS};
-use crate::player::rehearsal::Driver;
-use crate::player::{Command, Input, PrimaryAction, RunId};
+use crate::activity::playground::{FORGOTTEN_EVENTS, REWIND_EVENTS};
+use crate::rehearsal::Driver;
 use crate::runner::Phase;
 use crate::task::{Adviser, Inquiry, solve};
+use crate::{
+    AttemptInput, Command, DialInput, Input, Navigation, PlaygroundInput, PrimaryAction, RunId, Touch,
+};
 
 const S1: NodeId = NodeId(0);
 const S2: NodeId = NodeId(1);
@@ -37,8 +39,8 @@ fn open(step: usize) -> Driver {
     Driver::new(&LESSON, step).unwrap()
 }
 
-fn handle(gesture: Gesture) -> Input {
-    Input::Use(OpenMove { gesture, stop: 0 })
+fn handle(gesture: Gesture) -> Touch {
+    Touch::Use(OpenMove { gesture, stop: 0 })
 }
 
 impl Driver {
@@ -50,7 +52,7 @@ impl Driver {
     }
 
     fn gestures(&self) -> Vec<Gesture> {
-        self.player.scene(&self.timeline).handles.iter().map(|handle| handle.gesture).collect()
+        self.scene().handles.iter().map(|handle| handle.gesture).collect()
     }
 
     fn wait(&mut self, seconds: u32) {
@@ -68,7 +70,10 @@ fn any_route_to_the_goal_wins_and_is_compared_with_the_shortest() {
     DETOUR.into_iter().for_each(|key| driver.make(key));
     assert_eq!(driver.player.runner().phase(), Phase::Done);
     driver.consult(&mut Adviser::default());
-    assert_eq!(driver.player.win_summary().unwrap(), "You did it in 8 moves. It can also be done in 7.");
+    assert_eq!(
+        driver.task().win_summary(driver.player.runner()).unwrap(),
+        "You did it in 8 moves. It can also be done in 7."
+    );
 }
 
 #[test]
@@ -78,7 +83,7 @@ fn refused_move_says_why_and_changes_nothing() {
     driver.act(handle(Gesture::Reboot(S3)));
     assert!(!driver.gestures().contains(&Gesture::Reboot(S3)));
     let (digest, message) = (driver.timeline.digest(), driver.timeline.world().view().in_flight[0].msg_id);
-    for input in [handle(Gesture::Reboot(S3)), handle(Gesture::Drop(message)), Input::Split(vec![S1])] {
+    for input in [handle(Gesture::Reboot(S3)), handle(Gesture::Drop(message)), Touch::Split(vec![S1])] {
         driver.act(input);
     }
     assert_eq!(driver.timeline.digest(), digest);
@@ -96,7 +101,7 @@ fn refused_move_says_why_and_changes_nothing() {
 fn undo_refunds_a_fault() {
     let mut driver = open(0);
     driver.act(handle(Gesture::Reboot(S3)));
-    driver.act(Input::Undo);
+    driver.act(AttemptInput::Undo);
     assert!(driver.gestures().contains(&Gesture::Reboot(S3)));
 }
 
@@ -108,7 +113,7 @@ fn undo_takes_back_both_directions_of_a_cut() {
         faultline_sim::perform(&mut driver.timeline, command).unwrap();
     }
     assert_eq!(driver.timeline.len(), length + 3);
-    driver.send(Input::Undo).unwrap();
+    driver.send(AttemptInput::Undo).unwrap();
     assert_eq!(driver.timeline.len(), length + 1);
 }
 
@@ -117,13 +122,13 @@ fn dead_end_leads_back_to_the_last_winnable_position() {
     let (mut driver, mut adviser) = (open(0), Adviser::default());
     driver.make("timeout S1");
     driver.consult(&mut adviser);
-    assert!(!driver.player.is_dead_end());
+    assert!(!driver.task().hints().is_dead_end());
     let digest = driver.timeline.digest();
     // S3 has no vote to forget yet.
     ["reboot S3", "timeout S2"].into_iter().for_each(|key| driver.make(key));
     driver.consult(&mut adviser);
-    assert!(driver.player.is_dead_end());
-    driver.act(Input::Backtrack);
+    assert!(driver.task().hints().is_dead_end());
+    driver.act(AttemptInput::Backtrack);
     assert_eq!(driver.timeline.digest(), digest);
 }
 
@@ -131,11 +136,11 @@ fn dead_end_leads_back_to_the_last_winnable_position() {
 fn hints_lead_to_the_goal_from_wherever_the_learner_is() {
     let (mut driver, mut adviser) = (open(0), Adviser::default());
     DETOUR[..3].iter().for_each(|key| driver.make(key));
-    driver.act(Input::Hint);
+    driver.act(AttemptInput::Hint);
     for _ in 3..DETOUR.len() {
         driver.consult(&mut adviser);
-        driver.act(Input::Hint);
-        let scene = driver.player.scene(&driver.timeline);
+        driver.act(AttemptInput::Hint);
+        let scene = driver.scene();
         driver.act(handle(scene.handles.iter().find(|handle| handle.is_hinted).unwrap().gesture));
     }
     assert!(driver.has_met("two-leaders"));
@@ -159,8 +164,8 @@ fn playground_forgets_its_oldest_events() {
     }
     driver.execute(vec![Command::Step(2)]).unwrap();
     assert_eq!(driver.timeline.start(), FORGOTTEN_EVENTS);
-    driver.send(Input::Control(0, 1)).unwrap();
-    driver.send(Input::Undo).unwrap();
+    driver.send(PlaygroundInput::Set { control: 0, value: 1 }).unwrap();
+    driver.send(AttemptInput::Undo).unwrap();
     assert_eq!(
         (driver.timeline.start(), driver.timeline.len()),
         (FORGOTTEN_EVENTS, REWIND_EVENTS + FORGOTTEN_EVENTS + 1)
@@ -172,21 +177,21 @@ fn repairs_face_the_learners_own_attack() {
     let (mut driver, mut adviser) = (open(0), Adviser::default());
     DETOUR.into_iter().for_each(|key| driver.make(key));
     let attack = driver.timeline.digest();
-    driver.send(Input::Next).unwrap();
+    driver.send(Navigation::Next).unwrap();
     assert_eq!(driver.timeline.digest(), attack);
 
     for (option, outcome) in
         [(0, RepairOutcome::StillWorks), (2, RepairOutcome::Useless), (1, RepairOutcome::Fixed)]
     {
         assert_eq!(driver.player.runner().phase(), Phase::Adjust);
-        driver.act(Input::Choose(option));
+        driver.act(DialInput::Choose(option));
         driver.consult(&mut adviser);
-        assert_eq!(driver.player.repair_outcome(option), Some(outcome));
+        assert_eq!(driver.repair().outcome(option), Some(outcome));
     }
-    assert!(plain_text(&driver.player.repair_report(1).unwrap()).contains("found no attack"));
+    assert!(plain_text(&driver.repair().report(1, RunId::Dial(1)).unwrap()).contains("found no attack"));
     assert_eq!(driver.primary(), Some(PrimaryAction::Next));
 
-    driver.act(Input::AttackRepair);
+    driver.act(DialInput::AttackRepair);
     DETOUR.into_iter().for_each(|key| driver.make(key));
     assert!(!driver.timeline.world().verdicts().iter().any(faultline_sim::VerdictView::is_violated));
 }
@@ -195,16 +200,16 @@ fn repairs_face_the_learners_own_attack() {
 fn useless_repair_is_judged_before_its_job_plays() {
     let mut driver = open(0);
     DETOUR.into_iter().for_each(|key| driver.make(key));
-    driver.send(Input::Next).unwrap();
-    driver.send(Input::Choose(2)).unwrap();
+    driver.send(Navigation::Next).unwrap();
+    driver.send(DialInput::Choose(2)).unwrap();
     for _ in 0..100 {
         if driver.player.run_id() != Some(RunId::Job(2)) {
             driver.wait(1);
         }
     }
-    assert_eq!(driver.player.repair_outcome(2), Some(RepairOutcome::Useless));
-    driver.act(Input::Choose(1));
-    assert_eq!(driver.player.dial_result(2), Some(false));
+    assert_eq!(driver.repair().outcome(2), Some(RepairOutcome::Useless));
+    driver.act(DialInput::Choose(1));
+    assert_eq!(driver.dial().result(2), Some(false));
 }
 
 #[test]
@@ -218,7 +223,7 @@ fn playground_runs_by_itself_and_dares_count_in_any_order() {
     let mut driver = open(2);
     driver.wait(3);
     assert!(driver.is_playing && !driver.has_met("both"));
-    driver.send(Input::Split(vec![S1])).unwrap();
+    driver.send(Touch::Split(vec![S1])).unwrap();
     driver.wait(15);
     assert!(driver.is_playing && driver.has_met("both") && !driver.has_met("no-leader"));
     [S1, S2, S3].into_iter().for_each(|node| driver.send(handle(Gesture::Crash(node))).unwrap());
@@ -228,10 +233,10 @@ fn playground_runs_by_itself_and_dares_count_in_any_order() {
 #[test]
 fn split_can_be_made_with_taps_alone() {
     let (mut tapped, mut swiped) = (open(2), open(2));
-    for input in [handle(Gesture::Split), Input::Tap(Target::Node(S1)), handle(Gesture::Split)] {
+    for input in [handle(Gesture::Split), Touch::Tap(Target::Node(S1)), handle(Gesture::Split)] {
         tapped.send(input).unwrap();
     }
-    swiped.send(Input::Split(vec![S2, S3])).unwrap();
+    swiped.send(Touch::Split(vec![S2, S3])).unwrap();
     assert_eq!(tapped.timeline.digest(), swiped.timeline.digest());
     assert!(tapped.gestures().contains(&Gesture::Heal));
 }
@@ -241,20 +246,20 @@ fn control_acts_on_the_running_system_and_follows_a_rewind() {
     let mut driver = open(2);
     driver.wait(2);
     let cursor = driver.timeline.cursor();
-    driver.send(Input::Control(0, 1)).unwrap();
+    driver.send(PlaygroundInput::Set { control: 0, value: 1 }).unwrap();
     assert_eq!(
-        (driver.timeline.cursor(), driver.player.control_value(0, &driver.timeline)),
+        (driver.timeline.cursor(), driver.player.playground().unwrap().control_value(0, &driver.timeline)),
         (cursor + 1, Some(1))
     );
     driver.timeline.seek(cursor);
-    assert_eq!(driver.player.control_value(0, &driver.timeline), Some(0));
+    assert_eq!(driver.player.playground().unwrap().control_value(0, &driver.timeline), Some(0));
 }
 
 #[test]
 fn choosing_a_controls_current_value_does_not_repeat_its_script() {
     let mut driver = open(2);
     let interventions = [0, 1, 1, 0].map(|value| {
-        driver.send(Input::Control(0, value)).unwrap();
+        driver.send(PlaygroundInput::Set { control: 0, value }).unwrap();
         driver.timeline.interventions().len()
     });
     assert_eq!(interventions.map(|count| count - interventions[0]), [0, 1, 1, 2]);
@@ -263,7 +268,7 @@ fn choosing_a_controls_current_value_does_not_repeat_its_script() {
 #[test]
 fn watching_a_dare_earns_nothing() {
     let mut driver = open(2);
-    driver.act(Input::ShowDare(0));
+    driver.act(PlaygroundInput::ShowDare(0));
     assert!(!driver.has_met("no-leader"));
     assert_eq!(driver.primary(), Some(PrimaryAction::Try));
 }
@@ -285,8 +290,8 @@ fn wrong_repair_that_stops_the_learners_attack_is_shown_failing_another() {
     let lesson = Arc::new(compile("partial_repair.md", include_str!("partial_repair.md")).unwrap());
     let mut driver = Driver::new(&lesson, 0).unwrap();
     ["skew X1 +5ms", "first", "second"].into_iter().for_each(|key| driver.make(key));
-    driver.send(Input::Next).unwrap();
-    driver.act(Input::Choose(0));
-    assert_eq!(driver.player.repair_outcome(0), Some(RepairOutcome::AnotherAttack));
+    driver.send(Navigation::Next).unwrap();
+    driver.act(DialInput::Choose(0));
+    assert_eq!(driver.repair().outcome(0), Some(RepairOutcome::AnotherAttack));
     assert!(driver.timeline.world().verdicts().iter().any(faultline_sim::VerdictView::is_violated));
 }

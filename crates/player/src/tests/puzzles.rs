@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use faultline_course::{Lesson, content};
 
-use crate::player::rehearsal::Driver;
-use crate::player::{Input, move_keys};
+use crate::AttemptInput;
+use crate::moves::move_keys;
+use crate::rehearsal::Driver;
 
 const PAR: [&str; 4] = ["pay", "timeout Phone", "deliver Phone->Bank Request", "deliver Phone->Bank Request"];
 
@@ -19,31 +20,31 @@ fn open(puzzle: Lesson) -> Driver {
 
 fn win(driver: &mut Driver) -> Option<u8> {
     PAR.into_iter().for_each(|key| driver.make(key));
-    driver.player.stars()
+    driver.task().win()?.stars
 }
 
 #[test]
 fn a_hint_names_its_cost_before_it_is_given() {
     let mut driver = open(load("charge-her-twice"));
-    driver.send(Input::Hint).unwrap();
-    assert!(driver.player.hint_warning().is_some());
+    driver.send(AttemptInput::Hint).unwrap();
+    assert!(driver.task().hints().warning(driver.player.runner()).is_some());
     assert_eq!(driver.player.runner().revealed_hints("win"), 0);
     assert_eq!(win(&mut driver), Some(3), "asking about the cost is free");
 
     let mut driver = open(load("charge-her-twice"));
-    (0..2).for_each(|_| driver.send(Input::Hint).unwrap());
+    (0..2).for_each(|_| driver.send(AttemptInput::Hint).unwrap());
     assert_eq!(driver.player.runner().revealed_hints("win"), 1);
-    driver.send(Input::Reset).unwrap();
+    driver.send(AttemptInput::Reset).unwrap();
     assert_eq!(win(&mut driver), Some(2), "a reset doesn't take the hint back");
 }
 
 #[test]
 fn watching_a_solution_earns_nothing_and_counts_as_a_hint() {
     let mut driver = open(load("charge-her-twice"));
-    driver.send(Input::Replay(PAR.join("\n"))).unwrap();
+    driver.send(AttemptInput::Replay(PAR.join("\n"))).unwrap();
     (0..300).for_each(|_| driver.tick(100.0).unwrap());
     assert_eq!(driver.player.runner().progress().stars, 0);
-    driver.send(Input::Reset).unwrap();
+    driver.send(AttemptInput::Reset).unwrap();
     assert_eq!(win(&mut driver), Some(2));
 }
 
@@ -52,10 +53,10 @@ fn the_opening_of_a_variant_is_neither_counted_nor_undone() {
     let puzzle = load("the-stuck-request").variant(29).unwrap();
     let opening = move_keys(puzzle.opening(0)).len();
     let mut driver = open(puzzle);
-    let (start, first) = (driver.timeline.digest(), driver.player.moves()[0].key.clone());
+    let (start, first) = (driver.timeline.digest(), driver.moves()[0].key.clone());
     driver.make(&first);
-    assert_eq!(driver.player.moves_made().count(), 1);
+    assert_eq!(driver.moves_made().len(), 1);
     assert_eq!(driver.player.inquiry().unwrap().moves.len(), opening + 1);
-    (0..3).for_each(|_| driver.send(Input::Undo).unwrap());
+    (0..3).for_each(|_| driver.send(AttemptInput::Undo).unwrap());
     assert_eq!(driver.timeline.digest(), start);
 }

@@ -5,19 +5,19 @@ use faultline_model::NodeId;
 use faultline_sim::Action;
 
 use super::remote::{COURSE, driver, find};
-use crate::player::rehearsal::Driver;
-use crate::player::{Command, Input, RunId, Transport};
+use crate::rehearsal::Driver;
 use crate::runner::{Phase, Screen};
+use crate::{Command, DialInput, Feedback, Navigation, QuestionInput, RunId, Transport};
 
 fn open(slug: &str, step: usize) -> Driver {
     let mut driver = driver(find(slug), step);
-    driver.send(Input::Enter).unwrap();
+    driver.send(Navigation::Enter).unwrap();
     driver
 }
 
 /// Returns the descriptions on the stage's cards and in its banner.
 fn picture(driver: &Driver) -> String {
-    let scene = driver.player.scene(&driver.timeline);
+    let scene = driver.scene();
     format!("{:?} {:?} {:?}", scene.nodes, scene.figure, scene.banner)
 }
 
@@ -27,7 +27,7 @@ fn a_run_is_locked_while_its_question_is_open() {
         for (index, step) in lesson.steps.iter().enumerate() {
             let asks = step.has_prediction() || step.dial.is_some() || step.order.is_some();
             if asks || !step.has_script() {
-                let is_locked = open(&lesson.slug, index).player.refusal().is_some();
+                let is_locked = open(&lesson.slug, index).player.question().refusal().is_some();
                 assert_eq!(is_locked, asks, "{}, step {}", lesson.slug, index + 1);
             }
         }
@@ -37,10 +37,10 @@ fn a_run_is_locked_while_its_question_is_open() {
 #[test]
 fn a_prediction_stays_locked_until_its_run_is_over() {
     let mut driver = open("clock-synchronization", 1);
-    driver.send(Input::Predict(0)).unwrap();
-    assert!(driver.player.refusal().is_some());
+    driver.send(QuestionInput::Predict(0)).unwrap();
+    assert!(driver.player.question().refusal().is_some());
     driver.play_out().unwrap();
-    assert_eq!((driver.player.runner().phase(), driver.player.refusal()), (Phase::Done, None));
+    assert_eq!((driver.player.runner().phase(), driver.player.question().refusal()), (Phase::Done, None));
 }
 
 #[test]
@@ -50,10 +50,14 @@ fn a_linked_run_is_locked_if_it_is_the_steps_own_and_otherwise_replaced_with_a_n
         if is_changed {
             driver.timeline.act(Action::Crash(NodeId(1))).unwrap();
         }
-        driver.send(Input::Adopt(Some(Screen::Step(1)))).unwrap();
-        assert_eq!(driver.player.refusal().is_none(), is_changed);
-        let commands = driver.player.update(Input::Predict(0), &driver.timeline, Transport::Paused);
-        assert_eq!(commands.iter().any(|command| matches!(command, Command::Notify(_))), is_changed);
+        driver.send(Navigation::Adopt(Some(Screen::Step(1)))).unwrap();
+        assert_eq!(driver.player.question().refusal().is_none(), is_changed);
+        let commands =
+            driver.player.update(QuestionInput::Predict(0).into(), &driver.timeline, Transport::Paused);
+        assert_eq!(
+            commands.iter().any(|command| matches!(command, Command::Show(Feedback::Notice(_)))),
+            is_changed
+        );
     }
 }
 
@@ -62,11 +66,11 @@ fn a_failed_option_keeps_its_feedback_while_another_is_tried() {
     let mut dials = find("last-writer-wins").steps.iter().map(|step| step.dial.as_ref());
     let choice = dials.position(|dial| dial.is_some_and(|it| it.buttons && it.repairs.is_none()));
     let mut driver = open("last-writer-wins", choice.unwrap());
-    let order = driver.player.dial_order();
+    let order = crate::demonstration::dial_order(&driver.player.cx);
     for value in &order {
-        driver.act(Input::Choose(*value));
+        driver.act(DialInput::Choose(*value));
     }
-    let has_feedback = order.iter().map(|value| driver.player.dial_feedback(*value).is_some());
+    let has_feedback = order.iter().map(|value| driver.dial().feedback(*value, Phase::Done).is_some());
     assert_eq!(has_feedback.collect::<Vec<_>>(), [true, true, false]);
 }
 
@@ -74,10 +78,10 @@ fn a_failed_option_keeps_its_feedback_while_another_is_tried() {
 fn every_quiz_run_plays_from_its_start_to_its_end() {
     for lesson in COURSE.iter() {
         let mut driver = open(&lesson.slug, 0);
-        driver.player.runner.open_screen(Screen::End);
+        driver.player.cx.runner.open_screen(Screen::End);
         for index in (0..lesson.quiz.len()).filter(|index| lesson.quiz[*index].proof().is_some()) {
             let name = format!("{}, question {}", lesson.slug, index + 1);
-            driver.send(Input::ShowQuizRun(index)).unwrap();
+            driver.send(QuestionInput::ShowQuizRun(index)).unwrap();
             assert_eq!((driver.timeline.cursor(), driver.is_playing), (0, true), "{name}");
             let (start, end) = (picture(&driver), driver.timeline.len());
             driver.play_out().unwrap();
@@ -91,9 +95,9 @@ fn every_quiz_run_plays_from_its_start_to_its_end() {
 fn a_quiz_run_looks_the_same_whichever_step_came_before_it() {
     let outcome = |step| {
         let mut driver = open("paxos", step);
-        driver.act(Input::ShowQuizRun(1));
+        driver.act(QuestionInput::ShowQuizRun(1));
         let outcome = picture(&driver);
-        driver.send(Input::CloseTrial).unwrap();
+        driver.send(QuestionInput::CloseTrial).unwrap();
         assert!(
             driver.player.run_id() != Some(RunId::Quiz) && driver.player.staged_lesson() == &**find("paxos")
         );
@@ -107,6 +111,6 @@ fn a_quiz_run_looks_the_same_whichever_step_came_before_it() {
 #[test]
 fn paxos_quiz_run_shows_the_vote_that_its_feedback_describes() {
     let mut driver = open("paxos", 0);
-    driver.act(Input::ShowQuizRun(1));
+    driver.act(QuestionInput::ShowQuizRun(1));
     run_script(&mut driver.timeline, "expect a3.accepted = blue").unwrap();
 }

@@ -7,9 +7,12 @@ use faultline_check::manual_order::{first_mismatch, order_by_points, simplify};
 use faultline_course::{Lesson, Step, content};
 use faultline_scene::Tone;
 
-use crate::player::rehearsal::Driver;
-use crate::player::{Beat, Input, Presenter, RunId, Slide, SlideState, Turn, linearization_points};
+use crate::activity::{OrderingState, linearization_points};
+use crate::demonstration::{advance, rewind};
+use crate::presenter::{Beat, Presenter, Slide, SlideState, Turn};
+use crate::rehearsal::Driver;
 use crate::runner::Phase;
+use crate::{AttemptInput, Navigation, RunId, Transport};
 
 /// More presses than any lesson needs.
 const MAX_PRESSES: usize = 200;
@@ -24,15 +27,15 @@ pub(super) fn find(slug: &str) -> &'static Arc<Lesson> {
 
 pub(super) fn driver(lesson: &Arc<Lesson>, step: usize) -> Driver {
     let mut driver = Driver::unopened(lesson, step).unwrap();
-    driver.player.skips_layout = true;
+    driver.player.cx.room.is_disabled = true;
     driver
 }
 
 /// Opens a step as a stage-only embed does.
 fn demonstration(lesson: &Arc<Lesson>, step: usize) -> Driver {
     let mut driver = driver(lesson, step);
-    driver.send(Input::Enter).unwrap();
-    driver.send(Input::Demonstrate).unwrap();
+    driver.send(Navigation::Enter).unwrap();
+    driver.send(Navigation::Demonstrate).unwrap();
     driver
 }
 
@@ -75,7 +78,7 @@ impl Lecture {
     fn screen(&self) -> (SlideState, Phase, bool, Option<(RunId, u64)>) {
         let Driver { player, timeline, .. } = &self.driver;
         let run = player.run_id().map(|id| (id, timeline.digest()));
-        (self.presenter.state().clone(), player.runner().phase(), player.shows_explanation(), run)
+        (self.presenter.state().clone(), player.runner().phase(), player.question().shows_explanation(), run)
     }
 }
 
@@ -95,7 +98,10 @@ fn forward_key_completes_every_step_of_every_lesson() {
                 (Some(Beat::Reveal), Slide::Step(_)) => {
                     let banner = player.staged_scene(&lecture.driver.timeline).1.banner;
                     assert!(banner.is_none_or(|banner| banner.tone == Tone::Neutral), "{place}");
-                    assert!(!player.reveals_answer() && !player.shows_explanation(), "{place}");
+                    assert!(
+                        !player.question().is_revealed() && !player.question().shows_explanation(),
+                        "{place}"
+                    );
                 }
                 (Some(Beat::Next), Slide::Step(step)) => {
                     // Dares are optional.
@@ -184,7 +190,7 @@ fn vote_is_held_until_the_reveal() {
     let mut lecture = Lecture::at("last-writer-wins", |step| {
         step.dial.as_ref().is_some_and(|it| it.buttons && it.repairs.is_none())
     });
-    let order = lecture.driver.player.dial_order();
+    let order = crate::demonstration::dial_order(&lecture.driver.player.cx);
     assert_eq!(lecture.beat(), Some(Beat::Try(order[0])), "a failure comes before the fix");
     lecture.presenter.vote(order[2], &lecture.driver.player);
     assert_eq!(lecture.beat(), Some(Beat::Try(order[2])));
@@ -195,8 +201,8 @@ fn task_starts_over_after_a_move_that_is_not_in_the_solution() {
     let mut lecture =
         Lecture::at("message-loss", |step| step.task.as_ref().is_some_and(|it| !it.budget.is_empty()));
     let Some(Beat::Move(first)) = lecture.beat() else { panic!("a task begins with a move") };
-    let other = lecture.driver.player.moves().iter().find(|it| it.key != first).unwrap().key.clone();
-    lecture.driver.send(Input::Move(other)).unwrap();
+    let other = lecture.driver.moves().iter().find(|it| it.key != first).unwrap().key.clone();
+    lecture.driver.send(AttemptInput::Move(other)).unwrap();
     lecture.driver.play_out().unwrap();
     assert_eq!(lecture.beat(), Some(Beat::StartOver));
     lecture.advance();
@@ -211,11 +217,12 @@ fn play_changes_the_picture_in_every_stage_only_embed() {
         for step in (0..lesson.steps.len()).filter(|&it| it == 0 || !has_run(&lesson.steps[it])) {
             let place = format!("{} step {}", lesson.slug, step + 1);
             let mut driver = demonstration(lesson, step);
-            assert!(!driver.player.shows_ordering(), "{place} starts on the stage");
+            assert!(driver.player.ordering().is_none(), "{place} starts on the stage");
             let before = driver.player.staged_scene(&driver.timeline).1;
             // The first press plays the run, and the second skips to its end.
             for _ in 0..2 {
-                let commands = driver.player.advance_demonstration(&driver.timeline, driver.transport());
+                let transport = driver.transport();
+                let commands = advance(&mut driver.player, &driver.timeline, transport);
                 driver.execute(commands.unwrap_or_else(|| panic!("{place} has nothing to play"))).unwrap();
             }
             assert!(driver.player.staged_scene(&driver.timeline).1 != before, "{place} looks the same");
@@ -228,14 +235,14 @@ fn ordering_exercise_is_demonstrated_and_then_solved() {
     let lesson = find("linearizability");
     for (index, task) in lesson.steps.iter().enumerate().filter_map(|(index, it)| Some((index, it.order?))) {
         let mut driver = demonstration(lesson, index);
-        assert!(driver.player.rewind_demonstration(&driver.timeline, driver.transport()).is_none());
+        assert!(rewind(&mut driver.player, &driver.timeline, Transport::Paused).is_none());
         let mut seen = vec![];
-        while let Some(commands) = driver.player.advance_demonstration(&driver.timeline, driver.transport()) {
+        while let Some(commands) = advance(&mut driver.player, &driver.timeline, Transport::Paused) {
             driver.execute(commands).unwrap();
             driver.play_out().unwrap();
-            seen.push((driver.player.shows_ordering(), driver.player.shows_order_solution()));
+            seen.push(driver.player.ordering());
         }
-        assert_eq!(seen, [(true, false), (true, true)]);
+        assert_eq!(seen, [Some(OrderingState::Unsolved), Some(OrderingState::Revealed)]);
 
         let history = simplify(&History::from_run(&driver.timeline.world().history()).unwrap()).unwrap();
         let points = linearization_points(&history);

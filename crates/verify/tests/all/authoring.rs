@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultline_course::content::{self, LessonFile};
 use faultline_course::{Block, FaultMove, Inline, Lesson, Stage, compile, schema};
-use faultline_player::player::rehearse;
+use faultline_player::rehearsal::rehearse;
 use faultline_scene::Key;
 use faultline_sim::Script;
 use faultline_verify::{Checker, LessonCheck, frames};

@@ -188,6 +188,11 @@ fn errors_have_location_and_suggestion() {
             "two to four",
         ),
         ("## One\n\ntext\n\n## Quiz\n\nmore\n", "a.md:19:1:", "`quiz` blocks"),
+        (
+            "## One\n\n```order\npossible: true\n```\n\n```playground\nfaults: [crash]\n```\n",
+            "a.md:19:1:",
+            "only one `task`",
+        ),
         ("## Quiz\n", "a.md:13:1:", "the order is"),
         ("## One\n\n```script\nrun 5s\n```\n\n```script\nrun 5s\n```\n", "a.md:19:1:", "one `script` block"),
     ];
@@ -267,7 +272,7 @@ fn renamed_nodes_accept_both_names() {
     let body = "## One\n\ntext\n\n```script\ncrash S1\nrestart Ana\nrun 1ms\n```\n";
     let text = file(body).replace("seed: 1", "seed: 1\nnames: { S1: Ana }\nnodes: 3");
     let lesson = compile("a.md", &text).unwrap();
-    let run = faultline_player::runner::prepare_step(&lesson, 0, &Settings::default()).unwrap();
+    let run = faultline_player::prepare::prepare_step(&lesson, 0, &Settings::default()).unwrap();
     assert_eq!(run.timeline.world().view().nodes[0].id, "Ana");
     let text = text.replace("layout: ring", "layout: { tiers: [[Ana], [S2, S3]] }");
     assert!(compile("a.md", &text).is_ok(), "layouts accept display names too");

@@ -8,7 +8,7 @@ use faultline_course::compile;
 use crate::compiler::file;
 
 fn analyze(text: &str) -> Analysis {
-    Analyzer::new(faultline_player::runner::dry_run).analyze(text)
+    Analyzer::new(faultline_player::prepare::dry_run).analyze(text)
 }
 
 /// Asserts that the errors in `text` are exactly those that its lines announce with `#! part of the message`.
@@ -247,7 +247,7 @@ fn block_skeletons_compile() {
 
 #[test]
 fn an_analyzer_executes_a_step_again_when_its_runs_change() {
-    let mut analyzer = Analyzer::new(faultline_player::runner::dry_run);
+    let mut analyzer = Analyzer::new(faultline_player::prepare::dry_run);
     let text = file("## One\n\nText.\n\n```script\ncrash S5\n```\n");
     for (from, to, is_valid) in [
         ("", "", true),

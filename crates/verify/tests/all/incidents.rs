@@ -1,8 +1,9 @@
 //! Tests that each incident reproduces its failure, and that its remedies have the consequences that it claims.
 
 use faultline_course::{Block, Lesson, content, plain_text};
+use faultline_player::Watcher;
 use faultline_player::pacing::{Pacing, PlaybackMode};
-use faultline_player::runner::{Watcher, prepare_dial};
+use faultline_player::prepare::prepare_dial;
 
 /// The maximum screen time of a run.
 const MAX_RUN_MS: f64 = 16_000.0;

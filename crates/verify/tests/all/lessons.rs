@@ -5,7 +5,7 @@ use faultline_course::content::{self, LessonFile};
 use faultline_course::{
     Block, Inline, Lesson, LessonPart, Note, NoteAnchor, Provenance, RepairOutcome, Settings,
 };
-use faultline_player::player::rehearse;
+use faultline_player::rehearsal::rehearse;
 use faultline_scene::Tone;
 use faultline_sim::{Action, Predicate, Scenario, Script, Status, Timeline, Tree};
 use faultline_verify::{Checker, LessonCheck, Report};
@@ -317,7 +317,7 @@ fn a_hidden_server_keeps_its_row_in_a_table_while_it_is_crashed() {
     let stage = "nodes: 3\nset: { clients: 0 }\nfigure: table\ncast: { S1: { hidden: true } }";
     let body = format!("## One\n\n```stage\n{stage}\n```\n\n```script\ncrash S1\nrun until leader\n```\n");
     let lesson = faultline_course::compile("a.md", &crate::compiler::file(&body)).unwrap();
-    let scene = faultline_player::player::closing_still(&lesson.into()).unwrap().scene;
+    let scene = faultline_player::rehearsal::closing_still(&lesson.into()).unwrap().scene;
     let Some(faultline_model::Figure::Table(table)) = &scene.figure else { panic!("expected a table") };
     assert_eq!((scene.nodes.len(), table.rows.len()), (2, 3));
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use faultline_course::{Lesson, Puzzle, RepairOutcome, content, find_lesson};
-use faultline_player::player::move_keys;
+use faultline_player::moves::move_keys;
 use faultline_player::task::{Referee, Ruling, generate_variants};
 use faultline_verify::Checker;
 

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use faultline_catalog as catalog;
 use faultline_course::{Lesson, Settings, content, sandbox};
-use faultline_player::LessonProgress;
-use faultline_player::player::{Command, Input, Player, Transport};
-use faultline_player::runner::{LessonRunner, prepare_setup};
+use faultline_player::prepare::prepare_setup;
+use faultline_player::runner::LessonRunner;
 use faultline_player::sandbox::{adapt, default_scenario};
+use faultline_player::{Command, Feedback, LessonProgress, Navigation, Player, Transport};
 use faultline_sim::{Scenario, Timeline, perform};
 
 #[test]
@@ -37,8 +37,12 @@ fn setup(lesson: &Lesson) -> Timeline {
 
 fn adopt(lesson: Lesson, timeline: &Timeline) -> Player {
     let mut player = Player::new(LessonRunner::new(Arc::new(lesson), LessonProgress::default()), None);
-    let commands = player.update(Input::Adopt(None), timeline, Transport::Paused);
-    assert!(!commands.iter().any(|command| matches!(command, Command::Load(_) | Command::Fail(_))));
+    let commands = player.update(Navigation::Adopt(None).into(), timeline, Transport::Paused);
+    assert!(
+        !commands
+            .iter()
+            .any(|command| matches!(command, Command::Load(_) | Command::Show(Feedback::Error(_))))
+    );
     player
 }
 
@@ -79,7 +83,7 @@ fn linked_run_continues_with_its_controls() {
 
     let player = adopt(authored.clone(), &timeline);
     assert!(player.playground().is_some());
-    assert_eq!(player.control_value(0, &timeline), Some(other));
+    assert_eq!(player.playground().unwrap().control_value(0, &timeline), Some(other));
     timeline.step_back();
-    assert_eq!(player.control_value(0, &timeline), Some(control.start));
+    assert_eq!(player.playground().unwrap().control_value(0, &timeline), Some(control.start));
 }

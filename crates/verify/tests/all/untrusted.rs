@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use faultline_course::content::{self, LessonFile};
 use faultline_course::{Settings, compile, compile_all};
-use faultline_player::runner;
+use faultline_player::prepare;
 use proptest::prelude::*;
 
 use crate::compiler::{error, file};
@@ -48,7 +48,7 @@ fn enforces_resource_limits() {
     }
     let endless = with("run 1ms", "run 3600s").unwrap();
     let message =
-        runner::prepare_step(&endless, 0, &Settings::default()).err().expect("too many events").to_string();
+        prepare::prepare_step(&endless, 0, &Settings::default()).err().expect("too many events").to_string();
     assert!(message.contains("limit of 400000 events"), "{message}");
     let dial = |value: &str| {
         let text = format!(
@@ -152,7 +152,7 @@ proptest! {
     ) {
         let text = &file.get(&FILES).text;
         if let Ok(lesson) = compile("a.md", &mutation.apply(text, position.index(text.len() + 1))) {
-            (0..lesson.steps.len()).for_each(|step| drop(runner::dry_run(&lesson, step)));
+            (0..lesson.steps.len()).for_each(|step| drop(prepare::dry_run(&lesson, step)));
         }
     }
 }

@@ -1,0 +1,103 @@
+//! Help with a task: the author's hints, and the search's next move, dead ends and shortest win.
+//!
+//! The player never searches. It publishes an [`Inquiry`], and the driver answers whenever it's ready.
+
+use faultline_i18n::tr;
+
+use crate::Feedback;
+use crate::context::Context;
+use crate::runner::LessonRunner;
+use crate::task::{Advice, Inquiry};
+
+/// The help that is available at the current position of a task.
+#[derive(Clone, Default)]
+pub struct Hints {
+    /// The position, or `None` if the search doesn't know this system, because a repair, the URL or the workbench has
+    /// changed it.
+    position: Option<Inquiry>,
+    /// The search's last answer, which may be about an earlier position.
+    answer: Option<(Inquiry, Advice)>,
+    /// Whether the learner has asked to see the next move.
+    wants_move: bool,
+    /// Whether the learner has been told what a hint costs, so that the next request gets one.
+    knows_cost: bool,
+}
+
+impl Hints {
+    /// Starts an attempt at the task of a step, or with `None`, one that the search can't follow.
+    pub(super) fn follow(&mut self, step: Option<usize>) {
+        self.position = step.map(|step| Inquiry { step, repair: None, moves: vec![] });
+    }
+
+    /// Returns `true` if the attempt is on the task as it was written, and consists only of its moves.
+    pub(super) fn is_following(&self) -> bool {
+        self.position.is_some()
+    }
+
+    /// Goes to the position that the moves with these keys lead to.
+    pub(super) fn move_to(&mut self, keys: Vec<String>) {
+        if let Some(position) = &mut self.position {
+            position.moves = keys;
+        }
+        (self.wants_move, self.knows_cost) = (false, false);
+    }
+
+    /// Returns the question that the search has yet to answer.
+    pub(super) fn inquiry(&self) -> Option<&Inquiry> {
+        self.position.as_ref().filter(|_| self.advice().is_none())
+    }
+
+    pub(super) fn accept(&mut self, inquiry: Inquiry, advice: Advice, cx: &mut Context) {
+        if self.position.as_ref() != Some(&inquiry) {
+            return;
+        }
+        let was_stuck = self.answer.as_ref().is_some_and(|(_, earlier)| earlier.last_winnable.is_some());
+        if advice.last_winnable.is_some() && !was_stuck {
+            cx.show(Feedback::Announcement(tr!("There’s no way to win from here.").to_owned()));
+        }
+        self.answer = Some((inquiry, advice));
+    }
+
+    /// Returns the search's answer for the current position, once it has arrived.
+    pub(super) fn advice(&self) -> Option<&Advice> {
+        let (inquiry, advice) = self.answer.as_ref()?;
+        (self.position.as_ref() == Some(inquiry)).then_some(advice)
+    }
+
+    /// Returns `true` if the task's goal is out of reach.
+    pub fn is_dead_end(&self) -> bool {
+        self.advice().is_some_and(|advice| advice.last_winnable.is_some())
+    }
+
+    /// Returns `true` if the search may be able to point out the next move, and hasn't been asked to.
+    pub fn can_show_move(&self) -> bool {
+        self.is_following() && !self.wants_move && self.advice().is_none_or(|advice| advice.next.is_some())
+    }
+
+    /// Returns the key of the next move, if the learner has asked for it.
+    pub(super) fn next_move(&self) -> Option<&str> {
+        self.advice().filter(|_| self.wants_move)?.next.as_deref()
+    }
+
+    /// Returns the cost of a hint, between the learner's first request for one and the second.
+    pub fn warning(&self, runner: &LessonRunner) -> Option<&'static str> {
+        (self.knows_cost && runner.hint_costs_star()).then(cost_warning)
+    }
+
+    /// Answers a request for a hint with its cost, the author's next hint, or else the next move.
+    pub(super) fn reveal(&mut self, cx: &mut Context) {
+        if cx.runner.hint_costs_star() && !self.knows_cost {
+            self.knows_cost = true;
+            return cx.show(Feedback::Verdict(cost_warning().to_owned()));
+        }
+        cx.runner.record_hint();
+        match cx.runner.hinted_goal() {
+            Some(goal) => cx.reveal_hint(goal),
+            None => self.wants_move = true,
+        }
+    }
+}
+
+fn cost_warning() -> &'static str {
+    tr!("A hint limits this puzzle to two stars. Press Hint again to take it.")
+}

@@ -1,0 +1,202 @@
+//! A playground, which keeps running while the learner injects faults, sets controls and takes on dares.
+
+use faultline_course::moves::{OpenMove, Spent};
+use faultline_course::runs::run_script;
+use faultline_course::{Control, Playground, Settings, plain_text};
+use faultline_i18n::tr;
+use faultline_sim::{Scenario, Timeline};
+
+use crate::context::Context;
+use crate::hands::{Offer, message_of};
+use crate::moves::move_keys;
+use crate::playback::jump_to;
+use crate::prepare::prepare_setup;
+use crate::runner::Phase;
+use crate::{AttemptInput, Command, Feedback, Input, PlaygroundInput, Result, RunId, WatchReport};
+
+/// The number of events that a playground can always rewind: a few minutes of the busiest one.
+pub(crate) const REWIND_EVENTS: u32 = 32_768;
+/// The number of events that a playground forgets at once. The workbench has to start over each time.
+pub(crate) const FORGOTTEN_EVENTS: u32 = 8_192;
+
+/// A change to a control, with the control and its value given by index.
+#[derive(Clone)]
+struct Change {
+    /// The cursor position from which it applies.
+    since: u32,
+    control: usize,
+    value: usize,
+}
+
+/// The history of a playground's controls. Everything else about it is in the run.
+#[derive(Clone)]
+pub struct PlaygroundState {
+    playground: Playground,
+    /// The changes, oldest first.
+    changes: Vec<Change>,
+}
+
+impl PlaygroundState {
+    pub(super) fn new(playground: &Playground) -> PlaygroundState {
+        PlaygroundState { playground: playground.clone(), changes: vec![] }
+    }
+
+    pub fn controls(&self) -> &[Control] {
+        &self.playground.controls
+    }
+
+    /// Returns the index of the value that a control has at the cursor.
+    pub fn control_value(&self, control: usize, timeline: &Timeline) -> Option<usize> {
+        let change = self.changes.iter().rfind(|it| it.since <= timeline.cursor() && it.control == control);
+        Some(change.map_or(self.controls().get(control)?.start, |it| it.value))
+    }
+
+    pub(super) fn offer(&self, timeline: &Timeline) -> Offer<'_> {
+        let rules = &self.playground.rules;
+        Offer {
+            rules: Some(rules),
+            moves: rules.legal_moves(timeline.world(), &Spent::default()),
+            ..Offer::default()
+        }
+    }
+
+    pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
+        if cx.runner.phase() < Phase::Solve {
+            return cx.load_main();
+        }
+        cx.load(RunId::Attempt, prepare_setup(&cx.lesson, cx.step_index(), &cx.overrides)?);
+        self.changes.clear();
+        Ok(())
+    }
+
+    /// Makes `timeline` the learner's attempt. Returns `false` if it isn't a run of this playground, with any seed.
+    pub(crate) fn adopt(&mut self, cx: &mut Context, timeline: &Timeline) -> bool {
+        let (lesson, step, scenario) = (&cx.lesson, cx.step_index(), timeline.scenario());
+        let own_seed = lesson.scenario(&lesson.settings_at(step)).seed;
+        if !lesson.is_run_of(step, &Scenario { seed: own_seed, ..scenario.clone() }) {
+            return false;
+        }
+        let seed = Settings { seed: Some(scenario.seed), ..Settings::default() };
+        let Ok(setup) = prepare_setup(lesson, step, &seed) else { return false };
+        // The player follows the setup, and catches up at the next event. The driver keeps its own timeline.
+        let (playback, setup) = cx.plan(RunId::Attempt, setup);
+        cx.run = Some(playback);
+        self.changes = find_changes(self.controls(), setup, timeline);
+        true
+    }
+
+    pub(super) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
+        match input {
+            Input::Attempt(AttemptInput::Reset) => {
+                self.enter(cx)?;
+                cx.commands.push(Command::Play);
+            }
+            Input::Attempt(AttemptInput::Undo) => undo(cx, timeline),
+            Input::Playground(PlaygroundInput::Set { control, value })
+                if cx.run_id() == Some(RunId::Attempt) =>
+            {
+                self.set(control, value, cx, timeline);
+            }
+            Input::Playground(PlaygroundInput::HintFor(dare)) => cx.reveal_hint(dare),
+            Input::Playground(PlaygroundInput::ShowDare(dare)) if dare < cx.step().goals.len() => {
+                cx.load_demonstration(&cx.step().goals[dare].solution.clone())?;
+                cx.commands.push(Command::Play);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    pub(super) fn make_move(&self, chosen: OpenMove, cx: &mut Context, timeline: &Timeline) {
+        cx.commands
+            .extend(self.playground.rules.actions(timeline.world(), chosen).into_iter().map(Command::Act));
+        // Someone who has paused to handle a message may want to handle the next one too.
+        cx.commands.extend(message_of(chosen.gesture).is_none().then_some(Command::Play));
+    }
+
+    fn set(&mut self, control: usize, value: usize, cx: &mut Context, timeline: &Timeline) {
+        let Some(script) = self.controls().get(control).and_then(|it| script(it, value)) else { return };
+        // A script such as `heal` fails if it has nothing to change.
+        if self.control_value(control, timeline) != Some(value) {
+            self.changes.retain(|change| change.since <= timeline.cursor());
+            self.changes.push(Change { since: timeline.cursor() + 1, control, value });
+            cx.commands.extend(move_keys(&script).into_iter().map(|line| Command::Perform(line.to_owned())));
+        }
+        cx.commands.push(Command::Play);
+    }
+}
+
+/// Returns `true` if the main button leads to the next screen. Dares are optional, and a sandbox has no next screen.
+pub(super) fn can_leave(cx: &Context) -> bool {
+    !cx.lesson.is_playground() && (cx.step().has_dares() || cx.runner.phase() == Phase::Done)
+}
+
+pub(super) fn on_event(report: WatchReport, cx: &mut Context, timeline: &Timeline) {
+    let cursor = timeline.cursor();
+    if cursor - timeline.start() >= REWIND_EVENTS + FORGOTTEN_EVENTS {
+        cx.commands.push(Command::Forget(cursor - REWIND_EVENTS));
+    }
+    let run = match &mut cx.run {
+        Some(run) if run.id == RunId::Attempt => run,
+        Some(run) if run.id == RunId::Demonstration => return run.unjudged.append(report),
+        _ => return,
+    };
+    let is_by_hand =
+        cursor == timeline.len() && timeline.action_at(cursor).is_some() && !timeline.is_planned(cursor);
+    if is_by_hand && run.end != Some(cursor) {
+        // The learner has taken over from a presented solution.
+        (run.end, run.animation.is_ending) = (None, false);
+    }
+    // The system keeps running, so a dare gets its verdict at once.
+    for (id, cost) in report.goals {
+        if cx.counts_goals()
+            && cx.runner.complete_goal(&id, cost)
+            && let Some(dare) = cx.step().goals.iter().find(|dare| dare.id == id)
+        {
+            let verdict = plain_text(&dare.explanation);
+            cx.show(Feedback::Win);
+            cx.show(Feedback::Verdict(tr!("Done. {verdict}")));
+        }
+    }
+}
+
+fn undo(cx: &mut Context, timeline: &Timeline) {
+    let Some(run) = &mut cx.run else { return };
+    let Some((length, time)) = run.undo_point(timeline) else { return };
+    cx.commands.push(Command::Load(Box::new(run.truncate(timeline, length))));
+    cx.show(Feedback::Announcement(tr!("Undone.").to_owned()));
+    cx.commands.push(jump_to(time, length));
+}
+
+/// Returns the script that gives a control the value with the given index.
+fn script(control: &Control, value: usize) -> Option<String> {
+    Some(control.run.replace('$', &control.values.get(value)?.value))
+}
+
+/// Finds the changes that `run` has made to the controls since `setup`, by the interventions that each value makes.
+fn find_changes(controls: &[Control], mut setup: Timeline, run: &Timeline) -> Vec<Change> {
+    let (start, known) = (setup.len(), setup.interventions().len());
+    let made = run.interventions().get(known..).unwrap_or_default();
+    let mut changes: Vec<Change> = vec![];
+    for (control, definition) in controls.iter().enumerate().filter(|_| !made.is_empty()) {
+        for (value, script) in (0..).map_while(|value| script(definition, value)).enumerate() {
+            setup.seek(start);
+            setup.fork();
+            _ = run_script(&mut setup, &script);
+            let wanted = &setup.interventions()[known..];
+            if wanted.is_empty() {
+                continue;
+            }
+            for window in made.windows(wanted.len()) {
+                if window.iter().zip(wanted).all(|(a, b)| a.action == b.action) {
+                    let since = window[0].after + 1;
+                    changes.insert(
+                        changes.partition_point(|it| it.since < since),
+                        Change { since, control, value },
+                    );
+                }
+            }
+        }
+    }
+    changes
+}
