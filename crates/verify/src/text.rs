@@ -108,10 +108,6 @@ fn check_goals(lesson: &Lesson) -> Result<String, String> {
     }
 }
 
-fn count_words(line: &[Inline]) -> usize {
-    plain_text(line).split_whitespace().count()
-}
-
 fn goals(lesson: &Lesson) -> impl Iterator<Item = &Goal> {
     lesson.steps.iter().flat_map(|step| &step.goals)
 }
