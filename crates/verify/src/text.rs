@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use faultline_course::glossary::Entry;
 use faultline_course::{
-    Goal, Inline, Lesson, MAX_STEPS, MAX_WORDS, Provenance, QUIZ_LENGTH, QuestionKind, Step, plain_text,
-    word_count,
+    Goal, Lesson, MAX_STEPS, MAX_WORDS, Provenance, QUIZ_LENGTH, QuestionKind, Step, word_count,
 };
 
 use super::{LessonCheck, Report};
