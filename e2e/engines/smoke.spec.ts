@@ -149,7 +149,7 @@ test('digests match the native build', async ({ engine, baseURL }) => {
   await engine.goto(`${baseURL}sandbox/raft/`);
   await waitForApp(engine);
   for (const slug of slugs) {
-    const pinned = readFileSync(join(root, 'crates', 'protocols', 'scripts', slug, 'DIGEST'), 'utf8').trim();
+    const pinned = readFileSync(join(root, 'crates', 'protocols', 'src', slug.replaceAll('-', '_'), 'DIGEST'), 'utf8').trim();
     expect.soft(await call(engine, 'selfTest', slug), slug).toBe(pinned);
   }
 });

@@ -9,8 +9,8 @@ const target = process.env.CARGO_TARGET_DIR ?? join(root, 'target');
 function lastSourceChange(): number {
   const crates = ['model', 'sim', 'protocols', 'check', 'catalog', 'scene', 'lessons', 'lab', 'cli'].map((name) => join(root, 'crates', name, 'src'));
   const files = crates.flatMap((directory) => readdirSync(directory, { recursive: true, withFileTypes: true }));
-  // Cargo doesn't rebuild the binary when only a directory or a test module changes.
-  const sources = files.filter((file) => file.isFile() && file.name !== 'tests.rs' && basename(file.parentPath) !== 'tests');
+  // Cargo doesn't rebuild the binary when only a protocol's data or a test module changes.
+  const sources = files.filter((file) => /\.(rs|js)$/.test(file.name) && file.name !== 'tests.rs' && basename(file.parentPath) !== 'tests');
   return Math.max(...sources.map((file) => statSync(join(file.parentPath, file.name)).mtimeMs));
 }
 

@@ -53,11 +53,11 @@ test('the browser and the CLI produce the same digests', { tag: '@core' }, async
 });
 
 test('every protocol matches its native digest over 200 seeds with faults', { tag: '@core' }, async ({ player }) => {
-  const scripts = join(root, 'crates', 'protocols', 'scripts');
+  const folders = join(root, 'crates', 'protocols', 'src');
   const slugs = readdirSync(join(root, 'dist', 'sandbox')).filter((name) => !name.includes('.'));
   expect(slugs).toContain('raft');
   await player.openSandbox('raft');
   for (const slug of slugs) {
-    expect.soft(await player.call('selfTest', slug), slug).toBe(readFileSync(join(scripts, slug, 'DIGEST'), 'utf8').trim());
+    expect.soft(await player.call('selfTest', slug), slug).toBe(readFileSync(join(folders, slug.replaceAll('-', '_'), 'DIGEST'), 'utf8').trim());
   }
 });

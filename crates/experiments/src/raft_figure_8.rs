@@ -5,8 +5,8 @@ use crate::{Arm, Axis, ClaimTemplate, Curve, Experiment, Provenance, Tolerance, 
 
 /// The scripts for the figure's two outcomes. They also assert every intermediate state.
 const SCRIPTS: [&str; 2] = [
-    include_str!("../../protocols/scripts/raft/figure-8.txt"),
-    include_str!("../../protocols/scripts/raft/figure-8-e.txt"),
+    include_str!("../../protocols/src/raft/scripts/figure-8.txt"),
+    include_str!("../../protocols/src/raft/scripts/figure-8-e.txt"),
 ];
 
 // Arm indices.

@@ -1,7 +1,16 @@
 //! Distributed protocols, each implemented as its paper describes it.
 //!
-//! A protocol module defines the node state, event handlers, knobs, stage summary and properties. Its
-//! golden scripts are in `scripts/<slug>/`.
+//! Each protocol is a folder, which `cargo xtask new-protocol` creates:
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `mod.rs` | Rules, knobs, messages and dispatch. A small protocol has all its code here |
+//! | a file per role | The role's state and handlers |
+//! | `properties.rs`, `display.rs` | Its guarantees, and how it looks |
+//! | `presentation.yaml` | The drawings and labels that its lessons start from |
+//! | `scripts/`, `DIGEST` | Golden scripts, and a hash that pins its behavior |
+//! | `assumptions.txt` | The faults that its guarantees exclude, if any |
+//! | `README.md` | What the simulation leaves out |
 //!
 //! This crate must not depend on the simulator, the lessons or the UI. Protocols perform all side effects
 //! through [`faultline_model::Cx`], so the same code runs in a seeded simulation, in an exhaustive search

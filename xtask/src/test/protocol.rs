@@ -28,8 +28,9 @@ const TEST_DIRS: [&str; 2] = ["crates/protocols/tests/all", "crates/check/tests/
 /// [`TEST_DIRS`] that imports it. Fails if there is no such protocol or a test fails.
 pub fn run(slug: &str) -> Result<()> {
     let start = Instant::now();
-    let mut slugs = file_names(&root().join("crates/protocols/scripts"))?;
-    slugs.retain(|name| !name.contains('.'));
+    let dir = root().join("crates/protocols/src");
+    let modules = file_names(&dir)?.into_iter().filter(|name| dir.join(name).join("scripts").is_dir());
+    let slugs: Vec<String> = modules.map(|module| module.replace('_', "-")).collect();
     ensure!(
         slugs.iter().any(|known| known == slug),
         "unknown protocol `{slug}`; expected one of: {}",

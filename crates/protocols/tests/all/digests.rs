@@ -1,4 +1,4 @@
-//! Compares each protocol's trace digest with the one pinned in `scripts/<slug>/DIGEST`.
+//! Compares each protocol's trace digest with the one pinned in the `DIGEST` file in its folder.
 //!
 //! `e2e/tests/digest.spec.ts` runs the same check in the browser. Changing a digest breaks shared links, so
 //! mention it in the changelog.
@@ -20,7 +20,7 @@ faultline_protocols::every_protocol!(digest_tests);
 
 #[allow(clippy::disallowed_methods, reason = "the variable doesn't affect the runs")]
 fn check(slug: &str) {
-    let path = format!("{}/scripts/{slug}/DIGEST", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/src/{}/DIGEST", env!("CARGO_MANIFEST_DIR"), slug.replace('-', "_"));
     let digest = combined_digest(slug).unwrap();
     if std::env::var_os("FAULTLINE_UPDATE_DIGESTS").is_some() {
         return std::fs::write(path, digest + "\n").unwrap();

@@ -21,7 +21,8 @@ fn rejection(world: &mut dyn AnyWorld, action: &Action) -> String {
 
 #[test]
 fn join_and_leave_script_replays_identically() {
-    let script = Script::parse(include_str!("../../scripts/last-writer-wins/joins-and-leaves.txt")).unwrap();
+    let script =
+        Script::parse(include_str!("../../src/last_writer_wins/scripts/joins-and-leaves.txt")).unwrap();
     let run_script = || {
         let scenario = Scenario { protocol: "last-writer-wins".to_owned(), seed: 1, ..Scenario::default() };
         let mut timeline = Timeline::new(script.scenario(scenario), Box::new(world::<LastWriterWins>(&[])));

@@ -35,13 +35,13 @@ fn raft_says_whether_writes_can_commit() {
 
 #[test]
 fn raft_reports_a_violation_before_anything_else() {
-    let script = include_str!("../../scripts/raft/vote-forgotten.txt");
+    let script = include_str!("../../src/raft/scripts/vote-forgotten.txt");
     assert_verdict::<Raft>(script, Tone::Bad, "S1 and S2 were both elected leader in term 1");
 }
 
 #[test]
 fn raft_names_a_committed_entry_that_was_overwritten() {
-    let script = include_str!("../../scripts/raft/longest-log.txt");
+    let script = include_str!("../../src/raft/scripts/longest-log.txt");
     assert_verdict::<Raft>(script, Tone::Bad, "“rice” was committed, and then overwritten");
 }
 

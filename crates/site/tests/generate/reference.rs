@@ -84,7 +84,7 @@ fn messages(slug: &str) -> Result<Vec<[String; 3]>> {
 pub fn source_file(slug: &str) -> String {
     match slug {
         "service" => "crates/system/src/message.rs".to_owned(),
-        _ => format!("crates/protocols/src/{}.rs", slug.replace('-', "_")),
+        _ => format!("crates/protocols/src/{}/mod.rs", slug.replace('-', "_")),
     }
 }
 

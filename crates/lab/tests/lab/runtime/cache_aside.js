@@ -1,4 +1,4 @@
-// A port of `crates/protocols/src/cache_aside.rs`.
+// A port of `crates/protocols/src/cache_aside/mod.rs`.
 
 const LEASES = true
 

@@ -1,7 +1,5 @@
 //! Runs every protocol's golden scripts, and provides helpers for loading a script in other tests.
 
-use std::path::PathBuf;
-
 use faultline_model::ProtocolDisplay;
 use faultline_sim::script::{Header, Script, Statement};
 use faultline_sim::{EventKind, Scenario, Timeline};
@@ -19,7 +17,7 @@ faultline_protocols::every_protocol!(golden_tests);
 
 /// Loads all of a protocol's scripts, sorted by name.
 fn load_scripts<P: ProtocolDisplay>() -> Vec<(String, Script)> {
-    let dir: PathBuf = [env!("CARGO_MANIFEST_DIR"), "scripts", P::METADATA.slug].iter().collect();
+    let dir = format!("{}/src/{}/scripts", env!("CARGO_MANIFEST_DIR"), P::METADATA.slug.replace('-', "_"));
     let files = std::fs::read_dir(dir).expect("failed to read the script directory");
     let paths = files.map(|file| file.expect("failed to read a directory entry").path());
     let mut scripts: Vec<(String, Script)> = paths
