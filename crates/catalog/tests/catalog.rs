@@ -2,7 +2,7 @@
 //!
 //! These are integration tests because unit tests would compile the whole crate a second time.
 
-use faultline_catalog::{build, cast, describe, describe_scenario, find, protocols};
+use faultline_catalog::{build, cast, describe, describe_scenario, protocols};
 use faultline_sim::Scenario;
 
 macro_rules! modules_and_slugs {
@@ -76,14 +76,8 @@ fn errors_list_valid_values() {
 
 #[test]
 fn every_protocol_is_documented() {
-    let guide = include_str!("../../../docs/model.md");
-    let sections: Vec<&str> = guide.lines().filter_map(|line| line.strip_prefix("## ")).collect();
-    assert_eq!(sections[0], "Every run");
-    assert!(sections[1..].is_sorted(), "sections must be sorted by slug: {sections:?}");
-    for entry in protocols() {
-        assert!(sections.contains(&entry.slug), "docs/model.md has no section on {}", entry.slug);
-    }
-    for slug in &sections[1..] {
-        assert!(find(slug).is_ok(), "docs/model.md has a section on the unknown protocol {slug}");
+    for (module, slug) in faultline_protocols::every_protocol!(modules_and_slugs) {
+        let notes = format!("{}/../protocols/src/{module}/README.md", env!("CARGO_MANIFEST_DIR"));
+        assert!(std::fs::exists(notes).unwrap(), "{slug} needs a README.md on what it leaves out");
     }
 }

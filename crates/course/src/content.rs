@@ -4,6 +4,7 @@
 
 mod repository;
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{io, thread};
@@ -236,6 +237,15 @@ pub fn translated_lesson(slug: &str, language: &str) -> Option<Result<Lesson, Co
         Ok(None) => lesson(slug),
         Err(error) => Some(Err(error)),
     }
+}
+
+/// Returns the text of each protocol's `presentation.yaml`, by its slug.
+pub fn presentations() -> BTreeMap<String, String> {
+    let read = |slug: &str| {
+        let path = format!("crates/protocols/src/{}/presentation.yaml", slug.replace('-', "_"));
+        (slug.to_owned(), read_repository_file(&path))
+    };
+    faultline_catalog::protocols().iter().map(|entry| read(entry.slug)).collect()
 }
 
 /// Reads a file in `content/`. Returns an empty string on failure.

@@ -159,7 +159,7 @@ pub(super) struct VariantForm {
     pub opening: String,
 }
 
-/// A protocol's entry in `presentations.yaml`. The keys are those of the front matter.
+/// A protocol's `presentation.yaml`. The keys are those of the front matter.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct PresentationForm {

@@ -22,7 +22,7 @@ static MOUNTED: OnceLock<&dyn Repository> = OnceLock::new();
 pub fn mount(repository: &'static dyn Repository) {
     MOUNTED.get_or_init(|| repository);
     crate::glossary::init(|| super::read_content_file("words.txt"));
-    crate::init_presentations(|| super::read_content_file("presentations.yaml"));
+    crate::init_presentations(super::presentations);
     crate::init_outline(super::outline);
 }
 

@@ -1,8 +1,7 @@
-//! Each protocol's claims and their assumptions, as declared in `assumptions.txt`.
+//! Each protocol's claims and their assumptions, as declared in its `assumptions.txt`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::sync::LazyLock;
 
 use faultline_catalog::{KnobInfo, ProtocolInfo};
 use faultline_model::{KnobKind, Observable};
@@ -21,12 +20,7 @@ pub const MUTANTS: [(&str, &str, &str); 6] = [
 /// A protocol that stops serving requests after enough crashes, even if every node restarts.
 pub const NEVER_RECOVERS: &str = "chain-replication";
 
-static ASSUMPTIONS: LazyLock<String> = LazyLock::new(|| {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fault_injection/assumptions.txt");
-    std::fs::read_to_string(path).expect("assumptions.txt should be readable")
-});
-
-/// A kind of fault that a claim may exclude. Each kind is documented in `assumptions.txt`.
+/// A kind of fault that a claim may exclude. Each kind is documented in `docs/testing.md`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
     Loss,
@@ -243,7 +237,7 @@ impl Spec {
         let goals = goals.chain((!info.operations.is_empty()).then_some(Goal::Progress));
         let mut claims: Vec<Claim> = goals.map(|goal| Claim::strict(goal, &info)).collect();
         let (mut probe, mut reads_time_of_day) = (None, false);
-        for line in section(slug) {
+        for line in declarations(slug) {
             let (targets, assumptions) = line.split_once(": ").expect("`targets: assumptions`");
             if targets == "probe" {
                 probe = Some(assumptions);
@@ -276,16 +270,9 @@ impl Spec {
     }
 }
 
-/// Returns the lines under `[slug]`, without comments.
-fn section(slug: &str) -> impl Iterator<Item = &'static str> {
-    let heading = format!("[{slug}]");
-    let lines = ASSUMPTIONS.lines().skip_while(move |line| *line != heading).skip(1);
-    lines.take_while(|line| !line.starts_with('[')).filter(|line| !line.is_empty() && !line.starts_with('#'))
-}
-
-#[test]
-fn every_section_names_a_protocol() {
-    for slug in ASSUMPTIONS.lines().filter_map(|line| line.strip_prefix('[')?.strip_suffix(']')) {
-        faultline_catalog::find(slug).unwrap();
-    }
+/// Returns the lines of a protocol's `assumptions.txt`, if it has one, without comments.
+fn declarations(slug: &str) -> impl Iterator<Item = &'static str> {
+    let path = format!("{}/src/{}/assumptions.txt", env!("CARGO_MANIFEST_DIR"), slug.replace('-', "_"));
+    let text: &str = std::fs::read_to_string(path).unwrap_or_default().leak();
+    text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'))
 }

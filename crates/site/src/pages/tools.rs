@@ -3,6 +3,7 @@
 
 use faultline_course::{CompileError, Lesson, content};
 use pulldown_cmark::{Options, Parser, html};
+use serde_json::json;
 
 use super::Page;
 
@@ -39,7 +40,7 @@ pub(super) fn pages<'a>(
     author.data = [
         ("course.txt", outline),
         ("words.txt", &content::read_content_file("words.txt")),
-        ("presentations.yaml", &content::read_content_file("presentations.yaml")),
+        ("presentations.json", &json!(content::presentations()).to_string()),
         ("example.md", example(&guide)),
         ("new.md", &starter),
         ("format.json", &super::lesson_format::json()),

@@ -1,0 +1,6 @@
+cast:
+  process: { drawing: server, color: slate }
+words:
+  roles: { reporting: "", proposing: "" }
+  messages: { report: Report, propose: Propose, decided: "Decided {value}" }
+  cells: { x: favors }

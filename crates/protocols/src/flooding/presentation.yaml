@@ -1,0 +1,4 @@
+words:
+  roles: { peer: "" }
+  messages: { Query: question, QueryHit: answer }
+  no-timers: true
