@@ -30,6 +30,7 @@ use std::ops::Range;
 pub use error::CompileError;
 pub(crate) use execute::{DryRun, StepRuns};
 pub use form::schema;
+pub(crate) use front_matter::glossary_entries;
 pub use presentation::init_presentations;
 pub use translation::{Translation, TranslationProblem};
 
@@ -119,13 +120,6 @@ impl Draft {
             return Diagnostic::err(0..0, message);
         }
         let (front, body) = front_matter::split(text)?;
-        let parts = markdown::parse_each_part(text, body);
-        if parts.len() > MAX_PARTS {
-            return Diagnostic::err(
-                0..0,
-                format!("a lesson can have at most {MAX_PARTS} parts, found {}", parts.len()),
-            );
-        }
         let context = BlockContext::new(text, front.clone());
         let compiled = front_matter::compile(&context);
         let mut references = vec![(Scope::Lesson, context.finish(&mut self.errors))];
@@ -134,6 +128,13 @@ impl Draft {
         self.map.is_scenario_damaged =
             lost_keys.iter().any(|key| ["protocol", "nodes", "set", "names"].contains(key));
 
+        let parts = markdown::parse_each_part(text, body, &lesson.glossary);
+        if parts.len() > MAX_PARTS {
+            return Diagnostic::err(
+                0..0,
+                format!("a lesson can have at most {MAX_PARTS} parts, found {}", parts.len()),
+            );
+        }
         references.extend(Body::compile(text, parts, &mut lesson, self));
         rules::link_steps(&mut lesson);
         if lesson.steps.is_empty() && self.errors.is_empty() {
@@ -177,7 +178,7 @@ pub(crate) struct OutlineEntry {
 pub(crate) fn outline_entry(text: &str) -> Option<OutlineEntry> {
     let (front, body) = front_matter::split(text).ok()?;
     let form::FrontMatter { slug, minutes, title, hook, chapter, .. } = yaml::parse(text, &front).ok()?;
-    let parts = markdown::parse_parts(text, body).ok()?;
+    let parts = markdown::parse_parts(text, body, &[]).ok()?;
     let titles = parts
         .iter()
         .filter_map(|part| if let markdown::Part::Heading(_, title) = part { Some(title) } else { None });

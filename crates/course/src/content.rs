@@ -13,9 +13,11 @@ use faultline_i18n::Catalog;
 
 pub use self::repository::{Repository, mount};
 use self::repository::{repository, repository_root};
-use crate::compiler::{CompileError, Translation, TranslationProblem, compile, outline_entry};
+use crate::compiler::{
+    CompileError, Translation, TranslationProblem, compile, glossary_entries, outline_entry,
+};
 use crate::lesson::Lesson;
-use crate::sandbox;
+use crate::{glossary, sandbox};
 
 /// A lesson's Markdown source, or the PO file of a translation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -237,6 +239,13 @@ pub fn translated_lesson(slug: &str, language: &str) -> Option<Result<Lesson, Co
         Ok(None) => lesson(slug),
         Err(error) => Some(Err(error)),
     }
+}
+
+/// Collects the terms that the lessons define, in course order.
+pub fn glossary() -> Vec<glossary::Entry> {
+    let (mut files, order) = (files().unwrap_or_default(), read_content_file("course.txt"));
+    files.sort_by_key(|file| position(&order, file.slug()));
+    files.iter().filter_map(|file| glossary_entries(&file.text)).flatten().collect()
 }
 
 /// Returns the text of each protocol's `presentation.yaml`, by its slug.

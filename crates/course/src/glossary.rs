@@ -1,12 +1,14 @@
 //! The glossary: one-line definitions of technical terms.
 //!
-//! `content/words.txt` lists each term under the lesson that introduces it. Lessons link to a definition with
+//! A term is defined in the front matter of the lesson that introduces it. Lessons link to a definition with
 //! `[majority](word:majority)`.
 
 use std::sync::OnceLock;
 
+use serde::{Deserialize, Serialize};
+
 /// A term and its definition.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     pub term: String,
     /// The definition, at most [`Entry::MAX_WORDS`] words.
@@ -41,19 +43,20 @@ pub fn contains_term(text: &str, term: &str) -> bool {
 /// Returns all entries in course order. In WebAssembly, this is empty until [`init`] is called.
 pub fn entries() -> &'static [Entry] {
     #[cfg(not(target_family = "wasm"))]
-    init(|| crate::content::read_content_file("words.txt"));
+    init(crate::content::glossary);
     ENTRIES.get().map_or(&[], Vec::as_slice)
 }
 
-/// Initializes the glossary from the text of `content/words.txt`. Later calls have no effect.
-pub fn init(text: impl FnOnce() -> String) {
-    ENTRIES.get_or_init(|| parse(&text()));
+/// Initializes the glossary from [`crate::content::glossary`]. Later calls have no effect.
+pub fn init(entries: impl FnOnce() -> Vec<Entry>) {
+    ENTRIES.get_or_init(entries);
 }
 
-/// Looks up a term, ignoring case. Spaces may be written as hyphens, as they are in link targets.
-pub fn find(name: &str) -> Option<&'static Entry> {
+/// Looks up a term among a lesson's `own` and then in the course, ignoring case. Spaces may be written as hyphens, as
+/// they are in link targets.
+pub(crate) fn find<'a>(name: &str, own: &'a [Entry]) -> Option<&'a Entry> {
     let target = name.replace(' ', "-");
-    entries().iter().find(|entry| entry.term.replace(' ', "-").eq_ignore_ascii_case(&target))
+    own.iter().chain(entries()).find(|entry| entry.term.replace(' ', "-").eq_ignore_ascii_case(&target))
 }
 
 /// Returns the entry that a glossary link's tooltip was made from.
@@ -62,20 +65,6 @@ pub fn find_by_tooltip(tooltip: &str) -> Option<&'static Entry> {
         let prefix = tooltip.strip_suffix(&entry.definition);
         prefix.is_some_and(|prefix| prefix.is_empty() || prefix.strip_suffix(": ") == Some(&entry.term))
     })
-}
-
-fn parse(text: &str) -> Vec<Entry> {
-    let (mut entries, mut lesson) = (vec![], "");
-    for line in text.lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
-        match line.split_once(": ") {
-            Some((term, definition)) => {
-                let (term, definition) = (term.to_owned(), definition.to_owned());
-                entries.push(Entry { term, definition, lesson: lesson.to_owned() });
-            }
-            None => lesson = line,
-        }
-    }
-    entries
 }
 
 #[cfg(test)]
@@ -99,12 +88,11 @@ mod tests {
 
     #[test]
     fn matches_whole_words_and_plurals() {
-        let term = &parse("raft-elections\nterm: The number of an election.")[0];
         for text in ["A higher term wins.", "Terms only grow", "the term"] {
-            assert!(term.occurs_in(text), "{text}");
+            assert!(contains_term(text, "term"), "{text}");
         }
         for text in ["He determined it.", "a terminal", "terminus"] {
-            assert!(!term.occurs_in(text), "{text}");
+            assert!(!contains_term(text, "term"), "{text}");
         }
     }
 }

@@ -29,10 +29,10 @@ pub use question::{Choice, Prediction, Question, QuestionKind};
 pub use recap::{DefinedTerm, Postmortem, Recap};
 pub use rules::{ClientRequest, Control, FaultMove, Playground, RepairOutcome, Repairs, Rules, TimerHandle};
 pub use scene::{Dial, DialFeedback, LabeledValue, Note, NoteAnchor, OrderingTask, ScriptedRun, StepPane};
-pub use source::{Provenance, QuotedNumber, Source};
+pub use source::{Provenance, QuotedNumber, Source, Syllabus};
 
-use crate::Labels;
 use crate::prose::Block;
+use crate::{Labels, glossary};
 
 /// The maximum number of steps in a lesson.
 pub const MAX_STEPS: usize = 8;
@@ -46,6 +46,9 @@ pub const QUIZ_LENGTH: usize = 5;
 pub struct Lesson {
     /// The name used in URLs, such as "raft-elections". Empty for a sandbox that no author wrote.
     pub slug: String,
+    /// Whether the lesson is unfinished, which makes the editorial checks warnings.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub draft: bool,
     /// The language code, such as "es". Empty for English.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub lang: String,
@@ -106,6 +109,12 @@ pub struct Lesson {
     /// Notes for teachers on the lesson's design.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
+    /// The terms that the lesson introduces.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub glossary: Vec<glossary::Entry>,
+    /// The places where a textbook and two courses cover the topic.
+    #[serde(default, skip_serializing_if = "Syllabus::is_empty")]
+    pub syllabus: Syllabus,
     /// The steps, at most [`MAX_STEPS`].
     pub steps: Vec<Step>,
     /// The [`QUIZ_LENGTH`] questions of the optional quiz at the end.

@@ -33,7 +33,7 @@ pub use lesson::{
     MAX_STEPS, MAX_WORDS, Mistake, NodePosition, Note, NoteAnchor, OrderingTask, OutcomeRule, Panel,
     Playground, Postmortem, Prediction, Provenance, Puzzle, PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind,
     QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings, Source,
-    Stage, Statistic, Step, StepPane, TimerHandle, Trial, Variant, Verb, XAxis,
+    Stage, Statistic, Step, StepPane, Syllabus, TimerHandle, Trial, Variant, Verb, XAxis,
 };
 pub use outline::search::fold_letter;
 pub use outline::{

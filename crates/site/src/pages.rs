@@ -197,7 +197,13 @@ pub(crate) fn data_file(lesson: &Lesson) -> DataFile {
 
 /// Returns a lesson without the parts that only the build reads, which would add to every learner's download.
 fn for_learners(lesson: &Lesson) -> Lesson {
-    Lesson { notes: vec![], keywords: vec![], ..lesson.clone() }
+    Lesson {
+        notes: vec![],
+        keywords: vec![],
+        glossary: vec![],
+        syllabus: Default::default(),
+        ..lesson.clone()
+    }
 }
 
 fn to_json(lesson: &Lesson) -> Vec<u8> {

@@ -44,7 +44,8 @@ pub async fn start(request: LessonRequest) -> Result<Box<dyn LessonJob>, String>
         init_outline(|| outline);
     }
     if REFERENCES.get().is_none() {
-        let texts = [fetch_text("author/words.txt").await?, fetch_text("author/presentations.json").await?];
+        let texts =
+            [fetch_text("author/glossary.json").await?, fetch_text("author/presentations.json").await?];
         REFERENCES.get_or_init(|| texts);
     }
     for entry in catalog::protocols().iter().filter(|entry| request.text.contains(entry.slug)) {
@@ -77,8 +78,8 @@ enum Phase {
     Done,
 }
 
-fn new_job(request: LessonRequest, [words, presentations]: [String; 2]) -> Box<dyn LessonJob> {
-    glossary::init(|| words);
+fn new_job(request: LessonRequest, [terms, presentations]: [String; 2]) -> Box<dyn LessonJob> {
+    glossary::init(|| serde_json::from_str(&terms).unwrap_or_default());
     init_presentations(|| serde_json::from_str(&presentations).unwrap_or_default());
     Box::new(Phase::Ready(request))
 }

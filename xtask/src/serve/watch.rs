@@ -27,11 +27,16 @@ const SOURCES: &[&str] = &[
 ];
 
 /// The sources that only the page generator reads, so that changing them needs no compilation.
-const PAGE_SOURCES: &[&str] = &["content", "docs", "locales", "scripts", "style"];
+const PAGE_SOURCES: &[&str] = &["content", "docs", "locales", "scripts", "style", "xtask/templates"];
 
-/// The exceptions among those, which are compiled in.
-const COMPILED_SOURCES: &[&str] =
-    &["content/exercises", "content/plan.txt", "content/problems", "docs/lab-api.md"];
+/// The data that is compiled in, although files like it aren't. An experiment replays the two golden scripts.
+const COMPILED_SOURCES: &[&str] = &[
+    "content/exercises",
+    "content/problems",
+    "crates/protocols/src/raft/scripts/figure-8.txt",
+    "crates/protocols/src/raft/scripts/figure-8-e.txt",
+    "docs/lab-api.md",
+];
 
 /// The modification time of each source file, by its path within the repository.
 pub type Snapshot = BTreeMap<PathBuf, SystemTime>;
@@ -60,23 +65,29 @@ pub fn snapshot() -> Snapshot {
     files
 }
 
-/// Returns `false` for tests, editors' temporary files, and the golden scripts that no experiment compiles in.
+/// Returns `false` for tests and editors' temporary files.
 fn is_source(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    !(name == "tests"
-        || name.starts_with(['.', '#'])
-        || name.ends_with('~')
-        || path.ancestors().nth(2) == Some("crates/protocols/scripts".as_ref())
-            && !name.starts_with("figure-8"))
+    !(name == "tests" || name.starts_with(['.', '#']) || name.ends_with('~'))
 }
 
 fn required_rebuild(old: &Snapshot, new: &Snapshot) -> Option<Rebuild> {
     let changed = old.keys().chain(new.keys()).filter(|path| old.get(*path) != new.get(*path));
-    let is_page_source = |path: &PathBuf| {
-        PAGE_SOURCES.iter().any(|source| path.starts_with(source))
-            && !COMPILED_SOURCES.iter().any(|source| path == *source)
-    };
-    changed.map(|path| if is_page_source(path) { Rebuild::Pages } else { Rebuild::Everything }).max()
+    changed.filter_map(|path| rebuild_for(path)).max()
+}
+
+/// Returns `None` for the files in a protocol's folder that aren't part of the site.
+fn rebuild_for(path: &Path) -> Option<Rebuild> {
+    let is_in = |sources: &[&str]| sources.iter().any(|source| path.starts_with(source));
+    if is_in(COMPILED_SOURCES) {
+        Some(Rebuild::Everything)
+    } else if is_in(PAGE_SOURCES) || path.ends_with("presentation.yaml") {
+        Some(Rebuild::Pages)
+    } else if path.starts_with("crates/protocols/src") && path.extension() != Some("rs".as_ref()) {
+        None
+    } else {
+        Some(Rebuild::Everything)
+    }
 }
 
 /// Rebuilds after every change since `built`, and calls `on_rebuilt` after each success. A failed build prints its
@@ -118,11 +129,20 @@ mod tests {
         assert_eq!(after_saving(&[]), None);
         assert_eq!(after_saving(&["style/tokens.css", "content/new.md"]), Some(Rebuild::Pages));
         assert_eq!(after_saving(&["style/tokens.css", "src/main.rs"]), Some(Rebuild::Everything));
-        assert_eq!(after_saving(&["content/plan.txt"]), Some(Rebuild::Everything));
         assert_eq!(required_rebuild(&old, &Snapshot::new()), Some(Rebuild::Everything));
         assert!(old.contains_key(Path::new("style/tokens.css")));
         assert!(!old.contains_key(Path::new("crates/protocols/tests/all/main.rs")));
-        let is_watched = |script| old.contains_key(&Path::new("crates/protocols/scripts/raft").join(script));
-        assert!(is_watched("figure-8.txt") && !is_watched("longest-log.txt"));
+        for (path, rebuild) in [
+            ("content/plan.txt", Some(Rebuild::Pages)),
+            ("content/exercises/01-echo/exercise.md", Some(Rebuild::Everything)),
+            ("content/problems/hot-key.yaml", Some(Rebuild::Everything)),
+            ("crates/protocols/src/raft/mod.rs", Some(Rebuild::Everything)),
+            ("crates/protocols/src/raft/presentation.yaml", Some(Rebuild::Pages)),
+            ("crates/protocols/src/raft/scripts/figure-8.txt", Some(Rebuild::Everything)),
+            ("crates/protocols/src/raft/scripts/longest-log.txt", None),
+        ] {
+            assert!(old.contains_key(Path::new(path)), "{path}");
+            assert_eq!(after_saving(&[path]), rebuild, "{path}");
+        }
     }
 }

@@ -87,6 +87,7 @@ impl<'a> Body<'a> {
             (Part::Fence { span, info, body }, step) => {
                 let mut context = BlockContext::new(self.text, body);
                 context.labels.clone_from(&self.lesson.labels);
+                context.glossary.clone_from(&self.lesson.glossary);
                 let result = self.add_block(&Fence { info: &info, span }, &context);
                 let references = context.finish(&mut self.draft.errors);
                 self.references.push((step.map_or(Scope::Lesson, Scope::Step), references));

@@ -52,7 +52,7 @@ pub(super) use self::scene::{
     UntilForm,
 };
 pub(super) use self::values::{KnobsForm, OrderedMap, SpannedMap, SpannedText, SystemForm};
-use crate::lesson::{Arrangement, Panel, Provenance, QuestionKind, QuotedNumber, StepPane, Verb};
+use crate::lesson::{Arrangement, Panel, Provenance, QuestionKind, QuotedNumber, StepPane, Syllabus, Verb};
 
 /// The front matter, between two `---` lines.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -60,6 +60,9 @@ use crate::lesson::{Arrangement, Panel, Provenance, QuestionKind, QuotedNumber, 
 pub(super) struct FrontMatter {
     /// The name used in URLs: lowercase letters, digits and hyphens.
     pub slug: SpannedText,
+    /// Marks an unfinished lesson, for which the editorial checks are only warnings.
+    #[serde(default)]
+    pub draft: bool,
     /// The language the lesson is written in, such as `es`. Defaults to English.
     #[serde(default)]
     pub lang: String,
@@ -130,6 +133,12 @@ pub(super) struct FrontMatter {
     /// Notes for teachers on the lesson's design.
     #[serde(default)]
     pub notes: Vec<String>,
+    /// The terms that the lesson introduces, each with a definition of at most 25 words.
+    #[serde(default)]
+    pub glossary: SpannedMap<String>,
+    /// The places where a textbook and two courses cover the topic, for the teachers' page.
+    #[serde(default)]
+    pub syllabus: Syllabus,
     /// Makes this file a puzzle: one open task, which is scored, and its repair. `summary` states the weakened rule.
     pub puzzle: Option<PuzzleForm>,
 }

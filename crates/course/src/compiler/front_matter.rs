@@ -4,12 +4,12 @@
 use std::ops::Range;
 
 use super::error::{CompileResult, Diagnostic};
-use super::form::{FrontMatter, OrderedMap};
+use super::form::{FrontMatter, OrderedMap, SpannedMap};
 use super::lower::{self, BlockContext};
 use super::resolve::Name;
 use super::yaml;
-use crate::find_lesson;
 use crate::lesson::{Casting, Lesson, Puzzle, Recap, Setting};
+use crate::{find_lesson, glossary};
 
 /// The required keys, each with an example that is also the fallback for a missing or invalid value.
 const REQUIRED_KEYS: [(&str, &str); 10] = [
@@ -113,6 +113,9 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
     let own = context.casting(front.cast, front.colors, front.figure);
     let clocks = context.clocks(front.clocks).unwrap_or(presentation.casting.clocks);
     Lesson {
+        glossary: to_entries(&front.slug.0.value, front.glossary),
+        syllabus: front.syllabus,
+        draft: front.draft,
         slug: context.identifier(front.slug),
         lang: front.lang,
         solutions: String::new(),
@@ -147,6 +150,23 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
         sources: vec![],
         puzzle: front.puzzle.map(|it| Puzzle { lesson: it.lesson, par: it.par.into(), ..Puzzle::default() }),
     }
+}
+
+/// Returns the terms that a lesson file defines. Other lessons link to them, so mistakes in its other keys are ignored.
+pub(crate) fn glossary_entries(text: &str) -> Option<Vec<glossary::Entry>> {
+    #[derive(serde::Deserialize)]
+    struct Definitions {
+        slug: String,
+        glossary: SpannedMap<String>,
+    }
+    let (front, _) = split(text).ok()?;
+    let Definitions { slug, glossary } = yaml::parse(text, &front).ok()?;
+    Some(to_entries(&slug, glossary))
+}
+
+fn to_entries(slug: &str, definitions: SpannedMap<String>) -> Vec<glossary::Entry> {
+    let entry = |term, definition| glossary::Entry { term, definition, lesson: slug.to_owned() };
+    definitions.0.into_iter().map(|(term, definition)| entry(term.0.value, definition)).collect()
 }
 
 /// Converts node display names to the corresponding `name-*` settings.

@@ -16,12 +16,12 @@ use super::form::{
 };
 use super::resolve::{Name, Reference};
 use super::{locate, markdown, yaml};
-use crate::Labels;
 use crate::lesson::{
     Casting, Chart, Choice, Dial, DialFeedback, ExperimentSummary, ExtraSeries, Goal, LabeledValue, Mistake,
     Note, NoteAnchor, Prediction, Question, ScriptedRun, Settings, Source, Step, Trial, Variant,
 };
 use crate::prose::Inline;
+use crate::{Labels, glossary};
 
 const MAX_DIAL_VALUES: usize = 24;
 const MAX_DIAL_VALUE_BYTES: usize = 200;
@@ -36,6 +36,8 @@ pub(super) struct BlockContext<'a> {
     pub range: Range<usize>,
     /// The labels of the front matter, which a `words` block adds to.
     pub labels: Labels,
+    /// The terms that the front matter defines.
+    pub glossary: Vec<glossary::Entry>,
     /// The names in the block that can be checked only once the whole lesson is known.
     references: RefCell<Vec<Reference>>,
     /// The errors after which the rest of the block could still be checked.
@@ -48,6 +50,7 @@ impl BlockContext<'_> {
             text,
             range,
             labels: Labels::default(),
+            glossary: vec![],
             references: RefCell::default(),
             errors: RefCell::default(),
         }
@@ -181,7 +184,8 @@ impl BlockContext<'_> {
     }
 
     pub fn inlines(&self, value: &SpannedText) -> Vec<Inline> {
-        self.recover(markdown::parse_inlines(&value.0.value, &self.span_of(value))).unwrap_or_default()
+        self.recover(markdown::parse_inlines(&value.0.value, &self.span_of(value), &self.glossary))
+            .unwrap_or_default()
     }
 
     /// Validates a script embedded in YAML.

@@ -1,4 +1,6 @@
 //! Parses the subset of Markdown allowed in lessons. Raw HTML is always rejected.
+//!
+//! A `word:` link names one of the lesson's own `terms`, or one from the course's glossary.
 
 use std::ops::Range;
 
@@ -23,12 +25,12 @@ pub(super) enum Part {
 }
 
 /// Splits `text[range]` into parts, or returns the first error. All returned ranges index into `text`.
-pub(super) fn parse_parts(text: &str, range: Range<usize>) -> CompileResult<Vec<Part>> {
-    parse_each_part(text, range).into_iter().collect()
+pub(super) fn parse_parts(text: &str, range: Range<usize>, terms: &[Entry]) -> CompileResult<Vec<Part>> {
+    parse_each_part(text, range, terms).into_iter().collect()
 }
 
 /// Like [`parse_parts`], but an error affects only its own part.
-pub(super) fn parse_each_part(text: &str, range: Range<usize>) -> Vec<CompileResult<Part>> {
+pub(super) fn parse_each_part(text: &str, range: Range<usize>, terms: &[Entry]) -> Vec<CompileResult<Part>> {
     let offset = range.start;
     let (mut parts, mut events, mut depth) = (vec![], vec![], 0);
     for (event, span) in Parser::new_ext(&text[range], Options::ENABLE_MATH).into_offset_iter() {
@@ -36,7 +38,7 @@ pub(super) fn parse_each_part(text: &str, range: Range<usize>) -> Vec<CompileRes
         events.push((event, span.start + offset..span.end + offset));
         if depth == 0 {
             let mut events = events.drain(..);
-            parts.extend(events.next().map(|(first, span)| parse_part(first, span, &mut events)));
+            parts.extend(events.next().map(|(first, span)| parse_part(first, span, &mut events, terms)));
         }
     }
     parts
@@ -46,38 +48,43 @@ fn parse_part<'a>(
     first: Event<'a>,
     span: Range<usize>,
     events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>,
+    terms: &[Entry],
 ) -> CompileResult<Part> {
     match first {
         Event::Start(Tag::Heading { level: HeadingLevel::H2, .. }) => {
-            let line = parse_line(events, TagEnd::Heading(HeadingLevel::H2))?;
+            let line = parse_line(events, TagEnd::Heading(HeadingLevel::H2), terms)?;
             Ok(Part::Heading(span, crate::prose::plain_text(&line)))
         }
         Event::Start(Tag::Heading { .. }) => {
             Diagnostic::err(span, "headings must be level 2; write `## Title`")
         }
         Event::Start(Tag::Paragraph) => {
-            Ok(Part::Prose(span, Block::Paragraph(parse_line(events, TagEnd::Paragraph)?)))
+            Ok(Part::Prose(span, Block::Paragraph(parse_line(events, TagEnd::Paragraph, terms)?)))
         }
-        Event::Start(Tag::List(_)) => Ok(Part::Prose(span, Block::List(parse_list(events)?))),
+        Event::Start(Tag::List(_)) => Ok(Part::Prose(span, Block::List(parse_list(events, terms)?))),
         Event::Start(Tag::CodeBlock(kind)) => parse_fence(events, &kind, span),
         other => unsupported(&other, span),
     }
 }
 
 /// Parses the content of an `explain` block, which can only contain prose.
-pub(super) fn parse_blocks(text: &str, range: Range<usize>) -> CompileResult<Vec<Block>> {
+pub(super) fn parse_blocks(text: &str, range: Range<usize>, terms: &[Entry]) -> CompileResult<Vec<Block>> {
     let block = |part| match part {
         Part::Prose(_, block) => Ok(block),
         Part::Heading(span, _) => Diagnostic::err(span, "only paragraphs and lists are allowed here"),
         Part::Fence { span, .. } => Diagnostic::err(span, "only paragraphs and lists are allowed here"),
     };
-    parse_parts(text, range)?.into_iter().map(block).collect()
+    parse_parts(text, range, terms)?.into_iter().map(block).collect()
 }
 
 /// Parses a single paragraph from a YAML string. Errors point to `span`, the location of the whole string.
-pub(super) fn parse_inlines(source: &str, span: &Range<usize>) -> CompileResult<Vec<Inline>> {
+pub(super) fn parse_inlines(
+    source: &str,
+    span: &Range<usize>,
+    terms: &[Entry],
+) -> CompileResult<Vec<Inline>> {
     let relocate = |error: Diagnostic| Diagnostic { span: span.clone(), message: error.message };
-    let mut parsed = parse_parts(source, 0..source.len()).map_err(relocate)?.into_iter();
+    let mut parsed = parse_parts(source, 0..source.len(), terms).map_err(relocate)?.into_iter();
     match (parsed.next(), parsed.next()) {
         (Some(Part::Prose(_, Block::Paragraph(line))), None) => Ok(line),
         _ => Diagnostic::err(span.clone(), "expected a single paragraph of text"),
@@ -108,11 +115,12 @@ fn parse_fence<'a>(
 
 fn parse_list<'a>(
     events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>,
+    terms: &[Entry],
 ) -> CompileResult<Vec<Vec<Inline>>> {
     let mut items = vec![];
     while let Some((event, span)) = events.next() {
         match event {
-            Event::Start(Tag::Item) => items.push(parse_line(events, TagEnd::Item)?),
+            Event::Start(Tag::Item) => items.push(parse_line(events, TagEnd::Item, terms)?),
             Event::End(TagEnd::List(_)) => break,
             other => return unsupported(&other, span),
         }
@@ -130,6 +138,7 @@ struct Frame {
 fn parse_line<'a>(
     events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>,
     end: TagEnd,
+    terms: &[Entry],
 ) -> CompileResult<Vec<Inline>> {
     let mut stack = vec![Frame { inlines: vec![], link: None }];
     for (event, span) in events {
@@ -156,7 +165,7 @@ fn parse_line<'a>(
             }
             Event::End(tag @ (TagEnd::Emphasis | TagEnd::Strong | TagEnd::Link)) => {
                 let closed = stack.pop().expect("every end tag has a start tag");
-                let inline = close_frame(tag, closed)?;
+                let inline = close_frame(tag, closed, terms)?;
                 stack.last_mut().expect("the root frame is never popped").inlines.push(inline);
             }
             other => return unsupported(&other, span),
@@ -167,17 +176,17 @@ fn parse_line<'a>(
     Ok(inlines)
 }
 
-fn close_frame(tag: TagEnd, frame: Frame) -> CompileResult<Inline> {
+fn close_frame(tag: TagEnd, frame: Frame, terms: &[Entry]) -> CompileResult<Inline> {
     match (tag, frame.link) {
-        (TagEnd::Link, Some((target, span))) => parse_link(frame.inlines, &target, span),
+        (TagEnd::Link, Some((target, span))) => parse_link(frame.inlines, &target, span, terms),
         (TagEnd::Strong, _) => Ok(Inline::Strong(frame.inlines)),
         _ => Ok(Inline::Emphasis(frame.inlines)),
     }
 }
 
-fn parse_link(text: Vec<Inline>, target: &str, span: Range<usize>) -> CompileResult<Inline> {
+fn parse_link(text: Vec<Inline>, target: &str, span: Range<usize>, terms: &[Entry]) -> CompileResult<Inline> {
     if let Some(name) = target.strip_prefix("word:") {
-        let Some(Entry { term, definition, .. }) = glossary::find(name) else {
+        let Some(Entry { term, definition, .. }) = glossary::find(name, terms) else {
             return Diagnostic::err(span, super::summary::unknown_term(name));
         };
         let text = crate::prose::plain_text(&text);

@@ -103,7 +103,8 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
         }
         "explain" => {
             fence.reject_duplicate(!step.explanation.is_empty())?;
-            step.explanation = markdown::parse_blocks(context.text, context.range.clone())?;
+            step.explanation =
+                markdown::parse_blocks(context.text, context.range.clone(), &context.glossary)?;
         }
         "goal" => step.goals.push(context.goal(context.parse()?)),
         "summary" | "quiz" | "source" => {

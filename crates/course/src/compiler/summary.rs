@@ -58,7 +58,7 @@ impl BlockContext<'_> {
     }
 
     fn term(&self, name: &SpannedText) -> CompileResult<DefinedTerm> {
-        match glossary::find(&name.0.value) {
+        match glossary::find(&name.0.value, &self.glossary) {
             Some(entry) => Ok(DefinedTerm { name: entry.term.clone(), definition: entry.definition.clone() }),
             None => Diagnostic::err(self.span_of(name), unknown_term(&name.0.value)),
         }
@@ -70,5 +70,8 @@ pub(super) fn unknown_term(name: &str) -> String {
     let initial = |term: &str| term.chars().next().map(|c| c.to_ascii_lowercase());
     let terms = glossary::entries().iter().map(|entry| entry.term.as_str());
     let similar: Vec<&str> = terms.filter(|term| initial(term) == initial(name)).collect();
-    format!("{}; new terms go in content/words.txt", unknown("glossary term", name, &similar))
+    format!(
+        "{}; define new terms under `glossary` in the front matter",
+        unknown("glossary term", name, &similar)
+    )
 }

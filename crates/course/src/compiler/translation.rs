@@ -252,7 +252,7 @@ impl<'t> Translator<'t> {
 
     fn inlines(&mut self, inlines: &mut Vec<Inline>) {
         let text = to_markdown(inlines);
-        match self.lookup(&text).map(|translated| markdown::parse_inlines(translated, &(0..0))) {
+        match self.lookup(&text).map(|translated| markdown::parse_inlines(translated, &(0..0), &[])) {
             Some(Ok(translated)) => *inlines = translated,
             Some(Err(error)) => {
                 self.problems.push(TranslationProblem::Invalid { text, reason: error.message })

@@ -21,7 +21,7 @@ static MOUNTED: OnceLock<&dyn Repository> = OnceLock::new();
 /// from it. Later calls have no effect.
 pub fn mount(repository: &'static dyn Repository) {
     MOUNTED.get_or_init(|| repository);
-    crate::glossary::init(|| super::read_content_file("words.txt"));
+    crate::glossary::init(super::glossary);
     crate::init_presentations(super::presentations);
     crate::init_outline(super::outline);
 }

@@ -1,6 +1,7 @@
 //! Citations for a lesson's claims and numbers.
 
 pub use faultline_experiments::Provenance;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::prose::Inline;
@@ -37,4 +38,22 @@ pub struct QuotedNumber {
     pub reference: String,
     /// The number exactly as it appears in that row, such as "287 ms".
     pub value: String,
+}
+
+/// References to a textbook and two courses. Each is a number and a title, such as `9 Unreliable Networks`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Syllabus {
+    /// Chapters and sections of Designing Data-Intensive Applications, 2nd edition.
+    pub ddia: Vec<String>,
+    /// Lectures of MIT 6.5840, spring 2026.
+    pub mit: Vec<String>,
+    /// Sections of Cambridge's lecture notes, 2025-26.
+    pub cambridge: Vec<String>,
+}
+
+impl Syllabus {
+    pub fn is_empty(&self) -> bool {
+        *self == Syllabus::default()
+    }
 }

@@ -84,6 +84,9 @@ fn lesson() -> Lesson {
         options: vec![choice("yes", true), choice("no", false)],
     };
     Lesson {
+        draft: false,
+        glossary: vec![],
+        syllabus: Default::default(),
         slug: "test".to_owned(),
         lang: String::new(),
         title: "Test".to_owned(),

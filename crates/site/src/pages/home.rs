@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use faultline_course::content::LessonFile;
-use faultline_course::{Lesson, SITE_LINKS, chapters, glossary, learning_paths};
+use faultline_course::{Lesson, SITE_LINKS, chapters, learning_paths};
 use faultline_i18n::msg;
 
 use super::{Page, escape};
@@ -63,9 +63,8 @@ pub(super) fn detailed_outline(outline: &str, lessons: &[Lesson], translations: 
 
 /// Returns the lesson's keywords, the glossary terms that it introduces or reviews, and the titles of its paths.
 fn search_terms(lesson: &Lesson) -> Vec<&str> {
-    let introduced = glossary::entries().iter().filter(|entry| entry.lesson == lesson.slug);
     let mut terms: Vec<&str> = vec![];
-    let candidates = lesson.keywords.iter().chain(introduced.map(|entry| &entry.term));
+    let candidates = lesson.keywords.iter().chain(lesson.glossary.iter().map(|entry| &entry.term));
     for term in candidates.chain(lesson.recap.terms.iter().map(|term| &term.name)) {
         if !terms.contains(&term.as_str()) {
             terms.push(term);
@@ -97,7 +96,7 @@ mod tests {
         let terms: Vec<_> = entry.search_terms().collect();
         assert_eq!(terms[..2], ["Redis", "Amazon S3"]);
         assert_eq!(terms.last(), Some(&"System design interviews"));
-        let mut introduced = glossary::entries().iter().filter(|term| term.lesson == lesson.slug);
+        let mut introduced = lesson.glossary.iter();
         assert!(terms.len() > 2 && introduced.all(|term| terms.contains(&&*term.term)), "{terms:?}");
     }
 }

@@ -4,7 +4,7 @@ mod plan;
 
 use std::fmt::Write as _;
 
-use faultline_course::{Lesson, chapters, content};
+use faultline_course::{Lesson, Syllabus, chapters, content};
 use faultline_i18n::msg;
 use faultline_model::{Body, Hue};
 use faultline_scene::{Face, art};
@@ -16,7 +16,7 @@ use super::{Page, escape, filter_html};
 const TEMPLATE: &str = include_str!("teach.html");
 const DRAWING_PX: u32 = 68;
 
-/// The heading of each column in `syllabus.txt`, and the abbreviation that precedes its numbers.
+/// The heading of each column of the syllabus map, and the abbreviation that precedes its numbers.
 const COLUMNS: [(&str, &str); 3] = [("DDIA", "Ch. "), ("MIT 6.5840", "Lec. "), ("Cambridge", "")];
 
 /// Returns the messages in the page's template, which may contain markup, and the titles of the plan's weeks.
@@ -97,7 +97,6 @@ fn handout_sizes_mb() -> Option<[String; 3]> {
 }
 
 fn map_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson], campaign: &[Vec<Lesson>]) -> String {
-    let syllabus = content::read_content_file("syllabus.txt");
     let headings: String = COLUMNS.iter().map(|(name, _)| format!("<span>{name}</span>")).collect();
     let mut html = String::new();
     for chapter in chapters() {
@@ -106,7 +105,7 @@ fn map_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson], campaign
             let translation = translated.iter().find(|it| it.slug == lesson.slug && it.lang == text.language);
             let puzzles = campaign.iter().filter_map(|versions| versions.first()?.puzzle.as_ref());
             let puzzle_count = puzzles.filter(|puzzle| puzzle.lesson == lesson.slug).count();
-            row_html(text, lesson, translation, &syllabus, puzzle_count, lesson.slug == lessons[0].slug)
+            row_html(text, lesson, translation, puzzle_count, lesson.slug == lessons[0].slug)
         };
         let rows: String = members.map(row).collect();
         let _ = writeln!(
@@ -120,18 +119,10 @@ fn map_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson], campaign
     html
 }
 
-/// Returns a lesson's columns in `syllabus`, or none if it isn't listed.
-fn references<'s>(syllabus: &'s str, slug: &str) -> Vec<&'s str> {
-    let rows = syllabus.lines().filter_map(|line| line.split_once('|'));
-    let mut own = rows.filter(|(lesson, _)| lesson.trim() == slug);
-    own.next().map(|(_, columns)| columns.split('|').map(str::trim).collect()).unwrap_or_default()
-}
-
 fn row_html(
     text: &Messages,
     lesson: &Lesson,
     translation: Option<&Lesson>,
-    syllabus: &str,
     puzzle_count: usize,
     is_open: bool,
 ) -> String {
@@ -144,8 +135,9 @@ fn row_html(
          <small>{} min{language}</small></p>\n<dl>",
         lesson.minutes
     );
-    for ((name, prefix), column) in COLUMNS.iter().zip(references(syllabus, &lesson.slug)) {
-        let entries = column.split(';').filter_map(|entry| entry.trim().split_once(' '));
+    let Syllabus { ddia, mit, cambridge } = &lesson.syllabus;
+    for ((name, prefix), column) in COLUMNS.iter().zip([ddia, mit, cambridge]) {
+        let entries = column.iter().filter_map(|entry| entry.split_once(' '));
         let entries: String = entries
             .map(|(number, title)| {
                 format!("<dd lang=\"en\"><b>{prefix}{number}</b> <span>{}</span></dd>", escape(title))
@@ -230,10 +222,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_lesson_is_mapped_and_has_misconceptions() {
-        let (lessons, syllabus) = (content::lessons().unwrap(), content::read_content_file("syllabus.txt"));
-        for lesson in &lessons {
-            assert_eq!(references(&syllabus, &lesson.slug).len(), COLUMNS.len(), "{}", lesson.slug);
+    fn every_finished_lesson_has_misconceptions() {
+        let lessons = content::lessons().unwrap();
+        for lesson in lessons.iter().filter(|lesson| !lesson.draft) {
             assert!(lesson.notes.iter().any(|note| is_misconception(note)), "{} lists none", lesson.slug);
         }
         let html = page(&lessons, &[], &[]).html;

@@ -1,7 +1,7 @@
 //! The pages outside the course: the lesson editor, the external-lesson player, the authoring guide and the
 //! trace viewer.
 
-use faultline_course::{CompileError, Lesson, content};
+use faultline_course::{CompileError, Lesson, content, glossary};
 use pulldown_cmark::{Options, Parser, html};
 use serde_json::json;
 
@@ -39,7 +39,7 @@ pub(super) fn pages<'a>(
         page("author/", "Write a lesson", editor_summary, intro("Write a lesson", editor_summary));
     author.data = [
         ("course.txt", outline),
-        ("words.txt", &content::read_content_file("words.txt")),
+        ("glossary.json", &json!(glossary::entries()).to_string()),
         ("presentations.json", &json!(content::presentations()).to_string()),
         ("example.md", example(&guide)),
         ("new.md", &starter),

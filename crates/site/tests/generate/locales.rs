@@ -99,8 +99,8 @@ impl Messages {
             messages.add("content/paths.txt", path.description);
         }
         for entry in faultline_course::glossary::entries() {
-            messages.add("content/words.txt", &entry.term);
-            messages.add("content/words.txt", &entry.definition);
+            messages.add("content/lessons", &entry.term);
+            messages.add("content/lessons", &entry.definition);
         }
         for text in faultline_site::teach_messages() {
             messages.add("crates/site/src/pages/teach.html", text);

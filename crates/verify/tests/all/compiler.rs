@@ -20,7 +20,7 @@ fn glossary_links_carry_definitions() {
     let Block::Paragraph(line) = &lesson.steps[0].prose[0] else { panic!("a paragraph") };
     let Inline::Term { tooltip: definition, .. } = &line[1] else { panic!("{line:?}") };
     assert!(definition.starts_with("More than half"));
-    assert!(error("## One\n\nA [thing](word:thing).\n").contains("content/words.txt"));
+    assert!(error("## One\n\nA [thing](word:thing).\n").contains("under `glossary`"));
 }
 
 #[test]

@@ -1,16 +1,17 @@
 //! The 12-week plan, with a lecture, reading and a ready-made assignment for each week.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
-use faultline_course::{Lesson, content};
+use faultline_course::{Lesson, all_lessons, content};
 use faultline_homework::{Assignment, Item, Options};
 use faultline_i18n::msg;
 
-use super::references;
 use crate::pages::translated::Messages;
 use crate::pages::{escape, inlines_html};
 
-const PLAN: &str = include_str!("../../../../../content/plan.txt");
+static PLAN: LazyLock<String> = LazyLock::new(|| content::read_content_file("plan.txt"));
+
 /// The most puzzles in one week's assignment.
 const MAX_PUZZLES: usize = 5;
 /// The number of puzzles up to which a week is filled with those that have no variants.
@@ -44,12 +45,15 @@ struct Week {
 }
 
 fn weeks() -> impl Iterator<Item = Week> {
-    PLAN.split("\nweek ").skip(1).zip(1..).map(|(block, number)| {
+    let starts = || PLAN.lines().filter_map(|line| line.strip_prefix("from "));
+    PLAN.split("\nweek ").skip(1).zip(1..).map(move |(block, number)| {
         let field = |key: &str| block.lines().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
+        let next_start = starts().nth(number);
+        let slugs = all_lessons().map(|lesson| lesson.slug).skip_while(|slug| *slug != field("from "));
         Week {
             number,
             title: block.lines().next().unwrap_or_default(),
-            lessons: field("lessons ").split_whitespace().collect(),
+            lessons: slugs.take_while(|slug| Some(*slug) != next_start).collect(),
             papers: field("papers ").split_whitespace().collect(),
             exercise: field("lab ").split_once(' '),
         }
@@ -63,7 +67,6 @@ pub(super) fn titles() -> impl Iterator<Item = &'static str> {
 
 /// Renders the plan. Each element of `campaign` has the versions of one puzzle, starting with English.
 pub(super) fn html(text: &Messages, lessons: &[Lesson], campaign: &[Vec<Lesson>]) -> String {
-    let syllabus = content::read_content_file("syllabus.txt");
     let week_html = |week: Week| {
         let title = text.get(msg!("Week {number}: {title}"));
         let title =
@@ -74,7 +77,7 @@ pub(super) fn html(text: &Messages, lessons: &[Lesson], campaign: &[Vec<Lesson>]
             week.number,
             escape(&title),
             lecture_html(text, &members),
-            week.reading_html(text, &members, &syllabus),
+            week.reading_html(text, &members),
             week.assignment_html(text, &title, campaign),
         )
     };
@@ -93,9 +96,9 @@ fn lecture_html(text: &Messages, lessons: &[&Lesson]) -> String {
 
 impl Week {
     /// Returns the textbook's chapters in order, each with the sections that match the week's lessons.
-    fn chapters<'s>(&self, syllabus: &'s str) -> BTreeMap<u8, Vec<&'s str>> {
-        let columns = self.lessons.iter().filter_map(|slug| references(syllabus, slug).first().copied());
-        let entries = columns.flat_map(|column| column.split(';')).filter_map(|it| it.trim().split_once(' '));
+    fn chapters<'s>(&self, lessons: impl IntoIterator<Item = &'s Lesson>) -> BTreeMap<u8, Vec<&'s str>> {
+        let members = lessons.into_iter().filter(|lesson| self.lessons.contains(&&*lesson.slug));
+        let entries = members.flat_map(|lesson| &lesson.syllabus.ddia).filter_map(|it| it.split_once(' '));
         let mut chapters = BTreeMap::<u8, Vec<&str>>::new();
         for (number, section) in entries {
             let Ok(number) = number.parse() else { continue };
@@ -107,8 +110,8 @@ impl Week {
         chapters
     }
 
-    fn reading_html(&self, text: &Messages, lessons: &[&Lesson], syllabus: &str) -> String {
-        let chapters = self.chapters(syllabus).into_iter().map(|(number, sections)| {
+    fn reading_html(&self, text: &Messages, lessons: &[&Lesson]) -> String {
+        let chapters = self.chapters(lessons.iter().copied()).into_iter().map(|(number, sections)| {
             format!("<li><b>DDIA Ch. {number}:</b> {}</li>", escape(&sections.join("; ")))
         });
         let assigned = lessons.iter().filter(|lesson| self.papers.contains(&&*lesson.slug));
@@ -188,18 +191,18 @@ mod tests {
     fn twelve_weeks_cover_every_lesson_once_and_in_order() {
         assert_eq!(weeks().count(), 12);
         let planned: Vec<&str> = weeks().flat_map(|week| week.lessons).collect();
-        assert_eq!(planned, faultline_course::all_lessons().map(|lesson| lesson.slug).collect::<Vec<_>>());
+        assert_eq!(planned, all_lessons().map(|lesson| lesson.slug).collect::<Vec<_>>());
     }
 
     /// The tests of `xtask` check that the assignments' links parse.
     #[test]
     fn every_week_has_a_lecture_reading_and_an_assignment() {
-        let (lessons, syllabus) = (content::lessons().unwrap(), content::read_content_file("syllabus.txt"));
+        let lessons = content::lessons().unwrap();
         let campaign: Vec<_> = content::puzzles().unwrap().into_iter().map(|puzzle| vec![puzzle]).collect();
         for week in weeks() {
             let title = week.title;
             assert!(!week.lessons.is_empty() && !week.papers.is_empty(), "{title}");
-            assert!(!week.chapters(&syllabus).is_empty(), "{title} has no textbook sections");
+            assert!(!week.chapters(&lessons).is_empty(), "{title} has no textbook sections");
             for slug in &week.papers {
                 let lesson = lessons.iter().find(|lesson| lesson.slug == *slug).unwrap();
                 assert!(week.lessons.contains(slug) && !lesson.recap.reading.is_empty(), "{title}: {slug}");
