@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use polib::catalog::Catalog;
+use polib::message::{CatalogMessageMutView, MessageView};
 use polib::{mo_file, po_file};
 
 use crate::files::list_files;
@@ -31,11 +32,36 @@ pub fn compile(dist: &Path, omitted: &[String]) -> Result<Vec<PathBuf>> {
     let compile = |source: PathBuf| {
         let output = dir.join(source.file_name().unwrap_or_default()).with_extension("mo");
         let mut catalog = parse(&source)?;
-        for text in omitted {
-            catalog.delete_message(None, text, None);
-        }
+        prune(&mut catalog, omitted);
         mo_file::write(&catalog, &output).with_context(|| format!("cannot write {}", output.display()))?;
         Ok(output)
     };
     po_files()?.into_iter().map(compile).collect()
+}
+
+/// Removes the `omitted` messages, and the unfinished ones, so that those appear in English instead of blank.
+fn prune(catalog: &mut Catalog, omitted: &[String]) {
+    for mut message in catalog.messages_mut() {
+        if !message.is_translated() || message.is_fuzzy() || omitted.iter().any(|it| it == message.msgid()) {
+            message.delete();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use polib::message::Message;
+
+    use super::*;
+
+    #[test]
+    fn untranslated_and_omitted_messages_are_not_compiled() {
+        let mut catalog = Catalog::new(Default::default());
+        for (english, spanish) in [("Play", "Reproducir"), ("Pause", ""), ("Hint", "Pista")] {
+            let mut message = Message::build_singular();
+            catalog.append_or_update(message.with_msgid(english.into()).with_msgstr(spanish.into()).done());
+        }
+        prune(&mut catalog, &["Hint".to_owned()]);
+        assert!(catalog.messages().map(MessageView::msgid).eq(["Play"]));
+    }
 }

@@ -58,6 +58,8 @@ enum Part {
     Searches,
     /// (full) The reproductions of published results
     Experiments,
+    /// (full) The freshness of the files that `cargo xtask generate` writes
+    Generated,
     /// (full) Clippy and the tests for the programs in tools/
     Tools,
     /// (full) The release build, and every test in Chromium, including download sizes and exports
@@ -83,7 +85,7 @@ const STEPS: &[Step] = {
         ("Project lints", &[Lint], |_| tidy::run().map(|()| Outcome::Passed)),
         (
             "Compiling the native tests with Clippy",
-            &[Lint, Native, Seeds, Plays, Pars, Searches, Experiments],
+            &[Lint, Native, Seeds, Plays, Pars, Searches, Experiments, Generated],
             |run| {
                 run.start_build(Build::Development)?;
                 run.suite = Suite::build(&[])?.filtered(&run.filter);
@@ -109,6 +111,7 @@ const STEPS: &[Step] = {
         ("Proofs of par", &[Pars], |run| run.slow_tests(native::PARS)),
         ("Long searches", &[Searches], |run| run.slow_tests(native::SEARCHES)),
         ("Experiments", &[Experiments], |run| run.slow_tests(native::EXPERIMENTS)),
+        ("Generated files", &[Generated], |run| run.slow_tests(native::GENERATED)),
         ("The rest of the release build", &[Release, Engines], |run| run.finish_build(Build::Release)),
         ("The build's tools", &[Tools], |run| run.unless_filtered(check_tools)),
         ("All tests in Chromium", &[Release], |run| {
@@ -201,7 +204,7 @@ pub fn run(args: &Args) -> Result<()> {
 
 /// Runs `cargo xtask generate`.
 pub fn update_generated_files() -> Result<()> {
-    update("generate", "generated_files_are_up_to_date", "FAULTLINE_UPDATE_GENERATED")
+    update("generate", native::GENERATED, "FAULTLINE_UPDATE_GENERATED")
 }
 
 /// Runs the tests that match `filter` with `variable` set, which makes them rewrite the files that they check.

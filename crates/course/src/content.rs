@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{io, thread};
 
 use faultline_i18n::Catalog;
+use polib::message::{CatalogMessageMutView, MessageView};
 
 pub use self::repository::{Repository, mount};
 use self::repository::{repository, repository_root};
@@ -93,10 +94,16 @@ fn sorted_names(dir: &str) -> io::Result<Vec<String>> {
 pub fn interface_catalog(language: &str) -> Result<Catalog, CompileError> {
     let path = format!("locales/{language}.po");
     let error = |message: String| file_error(&path, message);
+    let mut catalog =
+        polib::po_file::parse(&repository_root().join(&path)).map_err(|cause| error(cause.to_string()))?;
+    for mut message in catalog.messages_mut() {
+        if !message.is_translated() || message.is_fuzzy() {
+            message.delete();
+        }
+    }
     // polib can only write the compiled form to a file.
     let compiled = std::env::temp_dir().join(format!("faultline-{}.mo", std::process::id()));
-    polib::mo_file::compile_from_po(&repository_root().join(&path), &compiled)
-        .map_err(|cause| error(cause.to_string()))?;
+    polib::mo_file::write(&catalog, &compiled).map_err(|cause| error(cause.to_string()))?;
     let bytes = std::fs::read(&compiled).map_err(|cause| error(cause.to_string()))?;
     let _ = std::fs::remove_file(&compiled);
     Catalog::from_mo(bytes.leak()).ok_or_else(|| error("the compiled catalog is malformed".to_owned()))

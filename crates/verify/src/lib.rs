@@ -162,6 +162,9 @@ pub struct Unchecked {
 pub struct Report {
     /// The lesson's slug.
     pub slug: String,
+    /// Whether the lesson is a draft, which passes even if editorial checks fail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub draft: bool,
     /// The findings, grouped by check.
     pub findings: Vec<Finding>,
     /// The claims that weren't checked. They don't fail the lesson.
@@ -170,15 +173,19 @@ pub struct Report {
 
 impl Report {
     fn new(lesson: &Lesson) -> Report {
-        Report { slug: lesson.slug.clone(), findings: vec![], unchecked: vec![] }
+        Report { slug: lesson.slug.clone(), draft: lesson.draft, findings: vec![], unchecked: vec![] }
     }
 
-    /// Returns `true` if every check passed.
+    /// Returns `true` if every check passed, apart from warnings.
     pub fn passed(&self) -> bool {
-        self.findings.iter().all(|finding| finding.passed)
+        self.failures().all(|finding| self.only_warns(finding.check))
     }
 
-    /// Returns the findings that failed.
+    fn only_warns(&self, check: LessonCheck) -> bool {
+        self.draft && check.is_editorial()
+    }
+
+    /// Returns the findings that failed, including warnings.
     pub fn failures(&self) -> impl Iterator<Item = &Finding> {
         self.findings.iter().filter(|finding| !finding.passed)
     }
@@ -202,7 +209,11 @@ impl fmt::Display for Report {
             if findings().next().is_none() {
                 continue;
             }
-            let mark = if failed == 0 { "✓" } else { "✗" };
+            let mark = match failed {
+                0 => "✓",
+                _ if self.only_warns(check) => "warning:",
+                _ => "✗",
+            };
             writeln!(f, "{mark} {}: {} checked, {failed} failed", check.description(), findings().count())?;
             for finding in findings().filter(|finding| !finding.passed) {
                 writeln!(f, "    {}: {}", finding.subject, finding.detail)?;

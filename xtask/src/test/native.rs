@@ -27,12 +27,13 @@ const CORPUS_VAR: &str = "FAULTLINE_CORPUS";
 const SEEDS_VAR: &str = "FAULTLINE_SEEDS";
 
 /// The text in the name of an ignored test that selects the step that runs it.
-const MARKERS: [&str; 5] = [CORPUS, PLAYS, PARS, SEARCHES, EXPERIMENTS];
+const MARKERS: [&str; 6] = [CORPUS, PLAYS, PARS, SEARCHES, EXPERIMENTS, GENERATED];
 const CORPUS: &str = "corpus_";
 pub const PLAYS: &str = "full_plays";
 pub const PARS: &str = "full_pars";
 pub const SEARCHES: &str = "full_searches";
 pub const EXPERIMENTS: &str = "full_experiments";
+pub const GENERATED: &str = "full_generated";
 
 /// The compiled test binaries.
 #[derive(Default)]
@@ -191,7 +192,10 @@ impl Binary {
         let selected = self.tests.iter().filter(|test| select(test));
         let names: Vec<&str> = selected.map(|test| &test.name[self.prefix.len()..]).collect();
         let mut command = self.command();
-        command.envs(variables.iter().copied()).args(["--include-ignored", "--exact"]).args(&names);
+        command
+            .envs(variables.iter().copied())
+            .args(["--include-ignored", "--show-output", "--exact"])
+            .args(&names);
         let output = command.stderr(Stdio::inherit()).output()?;
         let results = read_results(&self.prefix, &names, &String::from_utf8_lossy(&output.stdout));
         let (label, passed) =
@@ -210,14 +214,20 @@ fn test_events(output: &str) -> impl Iterator<Item = Event> {
         .filter(|event| !event.name.is_empty())
 }
 
-/// Returns the result of each test in `names`, and prints the failures. A test without a result has failed, which happens
-/// if the binary aborts.
+/// Returns the result of each test in `names`, and prints the failures and warnings. A test without a result has failed,
+/// which happens if the binary aborts.
 fn read_results(prefix: &str, names: &[&str], output: &str) -> Vec<TestResult> {
     let events: Vec<Event> = test_events(output).collect();
     let result = |name: &&str| {
         let last = events.iter().rfind(|event| event.name == *name);
         if let Some(event) = last.filter(|event| event.event != "ok") {
             println!("\n---- {prefix}{name} ({}) ----\n{}", event.event, event.stdout);
+        } else if let Some(event) = last {
+            event
+                .stdout
+                .lines()
+                .filter(|line| line.starts_with("warning: "))
+                .for_each(|line| println!("  {line}"));
         }
         TestResult {
             name: format!("{prefix}{name}"),

@@ -1,6 +1,6 @@
 //! `faultline verify`: runs the automated lesson checks.
 
-use faultline_course::{Lesson, compile_all, content};
+use faultline_course::{Lesson, TranslationProblem, compile_all, content};
 use faultline_verify::{Checker, Positions, Report};
 use miette::{IntoDiagnostic, Result, miette};
 
@@ -93,7 +93,7 @@ fn check_positions(course: &[Lesson], json: bool) -> bool {
     groups.iter().all(Positions::is_fair)
 }
 
-/// Reports problems in the lessons' translations to stderr. Returns `true` if there are none.
+/// Reports problems in the lessons' translations to stderr. Returns `true` if all are only warnings.
 fn check_translations(lessons: &[Lesson], check_lesson: impl Fn(&Lesson) -> Report) -> Result<bool> {
     let mut passed = true;
     for file in content::translations().into_diagnostic()? {
@@ -110,7 +110,7 @@ fn check_translations(lessons: &[Lesson], check_lesson: impl Fn(&Lesson) -> Repo
         for finding in report.failures() {
             eprintln!("{}: {}: {}", file.path, finding.subject, finding.detail);
         }
-        passed &= problems.is_empty() && report.passed();
+        passed &= !problems.iter().any(TranslationProblem::is_error) && report.passed();
     }
     Ok(passed)
 }

@@ -3,7 +3,7 @@
 //! `<slug>.<language>.po` sits next to `<slug>.md` and has two kinds of entries:
 //!
 //! - Text entries have no context. The `msgid` is a heading, paragraph, answer or label from the lesson file,
-//!   in Markdown and with line breaks collapsed. Every text needs an entry.
+//!   in Markdown and with line breaks collapsed. Text without an entry stays in English.
 //! - Value entries have the context `value`. They replace a whole word or phrase in the lesson's scripts,
 //!   predicates, settings, cast and moves, such as a node name or a value that a client writes. They are
 //!   optional.
@@ -74,6 +74,13 @@ pub enum TranslationProblem {
     Invalid { text: String, reason: String },
 }
 
+impl TranslationProblem {
+    /// Returns `false` if the translation has only fallen behind the English, which is a warning.
+    pub fn is_error(&self) -> bool {
+        matches!(self, TranslationProblem::Invalid { .. })
+    }
+}
+
 impl Translation {
     /// Creates a translation with no entries.
     pub fn new(language: &str) -> Translation {
@@ -99,7 +106,8 @@ impl Translation {
         Ok(translation)
     }
 
-    /// Returns the translated lesson and all problems found. Text without a usable entry stays in English.
+    /// Returns the translated lesson and all problems found. Text without a usable entry stays in English, and
+    /// makes the result a draft.
     pub fn apply(&self, lesson: &Lesson) -> (Lesson, Vec<TranslationProblem>) {
         let mut translator = Translator::new(self);
         let mut translated = translator.replace_values(lesson);
@@ -107,6 +115,7 @@ impl Translation {
         translated.lang.clone_from(&self.language);
 
         let Translator { texts, used_values, mut problems, .. } = translator;
+        translated.draft |= !problems.is_empty();
         let unused_texts = self.texts.keys().filter(|text| !texts.contains(text));
         let unused_values = self.values.keys().filter(|value| !used_values.contains(value.as_str()));
         problems.extend(unused_texts.chain(unused_values).cloned().map(TranslationProblem::Unused));

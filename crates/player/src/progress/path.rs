@@ -65,7 +65,8 @@ mod tests {
         assert_eq!(resume("", &[], ""), Some("message-loss"));
         assert_eq!(resume("", &[], "paxos"), Some("paxos"));
         assert_eq!(resume("", &["paxos"], "paxos"), Some("multi-paxos"));
-        assert_eq!(resume("", &["kafka"], "kafka"), Some("message-loss"));
+        let last = all_lessons().last().unwrap().slug;
+        assert_eq!(resume("", &[last], last), Some("message-loss"));
         assert_eq!(resume("consensus", &["kafka"], "kafka"), Some("failure-detectors"));
         let everything: Vec<_> = all_lessons().map(|lesson| lesson.slug).collect();
         assert_eq!(resume("", &everything, "kafka"), None);

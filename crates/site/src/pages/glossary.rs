@@ -93,8 +93,9 @@ mod tests {
         // "acuse de recibo", "índice", "instantánea" and "latido".
         assert!(["acknowledgment", "index", "snapshot", "heartbeat"].map(position).is_sorted());
         assert!(spanish.contains(">latido</a> <small lang=\"en\">heartbeat</small>"));
+        let text = &Messages::all()[0];
         for entry in glossary::entries() {
-            assert!(!spanish.contains(&escape(&entry.definition)), "{} is defined in English", entry.term);
+            assert!(spanish.contains(&text.html(&entry.definition)), "{}", entry.term);
         }
     }
 
@@ -113,7 +114,8 @@ mod tests {
                 pairs.extend([(&english.name, &term.name), (&english.definition, &term.definition)]);
             }
             for (english, translation) in pairs {
-                assert_eq!(text.get(english), translation, "{}", file.path);
+                let is_missing = translation == english || text.get(english) == english;
+                assert!(is_missing || text.get(english) == translation, "{}: {translation}", file.path);
             }
             for experiment in &original.experiments {
                 assert_ne!(

@@ -29,9 +29,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_protocol_has_its_own_messages() {
+    fn every_protocol_in_the_reference_has_its_own_messages() {
         let Format { messages, .. } = serde_json::from_str(&json()).unwrap();
-        assert!(messages.values().all(|messages| !messages.is_empty()));
+        let reference = content::read_repository_file("docs/protocols.md");
+        for (slug, messages) in &messages {
+            assert_eq!(!messages.is_empty(), reference.contains(&format!("\n## {slug}\n")), "{slug}");
+        }
         let has_prepare = |slug: &str| messages[slug].iter().any(|message| message.name == "Prepare");
         assert!(has_prepare("paxos") && !has_prepare("raft"));
     }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::BufWriter;
 
 use anyhow::{Context, Result, anyhow};
+use faultline_course::TranslationProblem::{self, Invalid, Missing, Unused};
 use polib::catalog::Catalog;
 use polib::message::{Message, MessageView};
 use polib::metadata::CatalogMetadata;
@@ -169,12 +170,12 @@ impl Messages {
     }
 
     /// Describes each missing, unused or malformed entry in `catalog`.
-    fn problems(&self, catalog: &Catalog) -> Vec<String> {
+    fn problems(&self, catalog: &Catalog) -> Vec<TranslationProblem> {
         let mut problems = Vec::new();
         for (text, usage) in &self.0 {
             let entry = catalog.find_message(None, text, usage.plural.as_deref());
             let Some(entry) = entry.filter(|entry| entry.is_translated() && !entry.is_fuzzy()) else {
-                problems.push(format!("missing: {text}"));
+                problems.push(Missing(text.clone()));
                 continue;
             };
             let expected = placeholders(usage.plural.as_ref().unwrap_or(text));
@@ -182,11 +183,11 @@ impl Messages {
             // A singular form may spell out its count, so only the last form needs every placeholder.
             let is_complete = forms.last().is_some_and(|form| placeholders(form) == expected);
             if !is_complete || forms.iter().any(|form| !placeholders(form).is_subset(&expected)) {
-                problems.push(format!("mismatched placeholders: {text}"));
+                problems.push(mismatched_placeholders(text));
             }
         }
         let unused = catalog.messages().filter(|entry| !self.0.contains_key(entry.msgid()));
-        problems.extend(unused.map(|entry| format!("unused: {}", entry.msgid())));
+        problems.extend(unused.map(|entry| Unused(entry.msgid().to_owned())));
         problems
     }
 }
@@ -211,6 +212,10 @@ fn stage_label(before: &[TokenTree], arguments: TokenStream) -> Option<String> {
 
 fn string_literal(token: TokenTree) -> Option<String> {
     syn::parse2::<syn::LitStr>(token.into_token_stream()).ok().map(|literal| literal.value())
+}
+
+fn mismatched_placeholders(text: &str) -> TranslationProblem {
+    Invalid { text: text.to_owned(), reason: "its placeholders differ".to_owned() }
 }
 
 fn placeholders(text: &str) -> BTreeSet<&str> {
@@ -252,15 +257,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn translations_are_complete() -> Result<()> {
+    fn translations_are_well_formed() -> Result<()> {
         let messages = Messages::extract()?;
         for path in po_files()? {
-            let problems = messages.problems(&parse(&path)?).join("\n");
-            assert!(
-                problems.is_empty(),
-                "run `cargo xtask generate`, then fix {}:\n{problems}",
-                path.display()
-            );
+            let name = path.strip_prefix(root())?.display();
+            for problem in messages.problems(&parse(&path)?) {
+                assert!(!problem.is_error(), "{name}: {problem}");
+                println!("warning: {name}: {problem}");
+            }
         }
         Ok(())
     }
@@ -318,8 +322,8 @@ msgstr[0] "un voto"
 msgstr[1] "{n} votos"
 "#;
         let catalog = po_file::parse_from_reader(po.as_bytes())?;
-        let unresolved = ["missing: Stage", "mismatched placeholders: {node} crashes"];
-        assert_eq!(messages.problems(&catalog), [&unresolved[..], &["unused: Pause"]].concat());
+        let unresolved = [Missing("Stage".to_owned()), mismatched_placeholders("{node} crashes")];
+        assert_eq!(messages.problems(&catalog), [&unresolved[..], &[Unused("Pause".to_owned())]].concat());
         assert_eq!(messages.problems(&messages.merge(&catalog)), unresolved);
         Ok(())
     }

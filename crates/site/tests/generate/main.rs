@@ -12,7 +12,8 @@ use faultline_catalog::ProtocolInfo;
 use xtask::shell::root;
 
 #[test]
-fn generated_files_are_up_to_date() -> Result<()> {
+#[ignore = "only a release needs them to be current"]
+fn full_generated_files_are_up_to_date() -> Result<()> {
     if std::env::var_os("FAULTLINE_UPDATE_GENERATED").is_some() {
         return update();
     }

@@ -15,6 +15,9 @@ fn every_protocol_has_one_playground_with_three_dares() {
     let (lessons, playgrounds) = (content::lessons().unwrap(), content::playgrounds().unwrap());
     for slug in catalog::protocols().iter().map(|entry| entry.slug) {
         let found = [sandbox::find(slug, &lessons), sandbox::find(slug, &playgrounds)];
+        if found.iter().flatten().any(|lesson| lesson.draft) {
+            continue;
+        }
         let dares: Vec<usize> = found.iter().flatten().map(|lesson| lesson.steps[0].goals.len()).collect();
         assert_eq!(dares, [3], "{slug} needs a playground, in either a lesson or content/playgrounds/");
     }

@@ -25,18 +25,21 @@ fn spanish(entries: &[(&str, &str, &str)]) -> Translation {
 }
 
 #[test]
-fn translations_are_complete_and_pass_all_checks() {
+fn translations_are_well_formed_and_pass_all_checks() {
     let files = content::translations().unwrap();
     for lesson in chapters()[..2].iter().flat_map(|chapter| chapter.lessons) {
         let is_spanish =
             |file: &content::LessonFile| (file.slug(), file.language()) == (lesson.slug, Some("es"));
-        assert!(files.iter().any(is_spanish), "{} has no Spanish translation", lesson.slug);
+        if !files.iter().any(is_spanish) {
+            println!("warning: {} has no Spanish translation", lesson.slug);
+        }
     }
     for file in files {
         let (lesson, problems) = file.translate().unwrap_or_else(|error| panic!("{error}"));
-        let problems: Vec<String> =
-            problems.iter().map(|problem| format!("{}: {problem}", file.path)).collect();
-        assert!(problems.is_empty(), "\n{}", problems.join("\n"));
+        for problem in problems {
+            assert!(!problem.is_error(), "{}: {problem}", file.path);
+            println!("warning: {}: {problem}", file.path);
+        }
         // The searches are slow, and the original lesson's test already runs them.
         let report = Checker::new(lesson).without_searches().finish();
         assert!(report.passed(), "{}\n{report}", file.path);
@@ -193,6 +196,7 @@ fn regenerating_an_overlay_keeps_its_entries() {
         let lesson = content::lesson(file.slug()).unwrap().unwrap();
         let translation = file.parse_translation().unwrap();
         let regenerated = Translation::parse(file.language().unwrap(), &translation.to_po(&lesson));
-        assert_eq!(regenerated, Ok(translation), "{}", file.path);
+        // Unused entries are dropped, so compare their effects.
+        assert_eq!(regenerated.unwrap().apply(&lesson).0, translation.apply(&lesson).0, "{}", file.path);
     }
 }
