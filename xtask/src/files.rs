@@ -7,6 +7,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 
+use crate::shell::{capture, program, root};
+
 /// The files that each chunk needs, keyed by chunk name. Empty in a development build.
 pub type Chunks = BTreeMap<String, Vec<String>>;
 
@@ -33,6 +35,13 @@ pub fn walk(dir: &Path) -> Result<Vec<PathBuf>> {
     }
     files.sort();
     Ok(files)
+}
+
+/// Returns the files that Git tracks or would track, relative to the repository root.
+pub fn repository_files() -> Result<Vec<String>> {
+    let arguments = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+    let listing = capture(program("git").args(arguments)).context("git ls-files failed")?;
+    Ok(listing.split('\0').filter(|file| root().join(file).is_file()).map(str::to_owned).collect())
 }
 
 /// Returns a 64-bit hash of `content` in hexadecimal.

@@ -48,18 +48,21 @@ enum Task {
     Size,
     /// Benchmark the engine natively
     Bench(bench::Args),
-    /// Scaffold a protocol and a failing golden script
+    /// Scaffold a protocol's folder
     NewProtocol {
         /// The protocol's name in URLs and scripts, such as `two-phase-commit`
         slug: String,
     },
-    /// Scaffold a lesson
+    /// Scaffold a draft lesson
     NewLesson {
         /// The lesson's name in URLs, such as `raft-elections`
         slug: String,
         /// The number of the chapter that the lesson belongs to
         #[arg(long)]
         chapter: u8,
+        /// The protocol that it runs (default: the one with the lesson's slug)
+        #[arg(long)]
+        protocol: Option<String>,
     },
 }
 
@@ -75,7 +78,9 @@ fn main() -> ExitCode {
         Task::Size => web::print_sizes(),
         Task::Bench(args) => bench::run(&args),
         Task::NewProtocol { slug } => scaffold::protocol(&slug),
-        Task::NewLesson { slug, chapter } => scaffold::lesson(&slug, chapter),
+        Task::NewLesson { slug, chapter, protocol } => {
+            scaffold::lesson(&slug, chapter, protocol.as_ref().unwrap_or(&slug))
+        }
     };
     shell::exit_code(result)
 }

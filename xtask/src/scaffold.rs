@@ -1,148 +1,114 @@
-//! `cargo xtask new-protocol` and `new-lesson`: generate a skeleton that compiles, with a test that fails
-//! until it is filled in.
+//! `cargo xtask new-protocol` and `new-lesson`: copy a working skeleton from `xtask/templates/` and register it.
 
 use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
+use xtask::files::walk;
 
 use crate::shell::root;
 
-const PROTOCOL: &str = include_str!("../templates/protocol.rs");
-const PROTOCOL_SCRIPT: &str = include_str!("../templates/protocol_script.txt");
-const PLAYGROUND: &str = include_str!("../templates/playground.md");
-const LESSON: &str = include_str!("../templates/lesson.md");
-const CONTENT_DIR: &str = "content";
-
 /// Compiling the template as a test module keeps it in sync with the model crate.
 #[cfg(test)]
-#[path = "../templates/protocol.rs"]
-#[allow(non_camel_case_types, dead_code)]
+#[path = "../templates/protocol/mod.rs"]
+#[allow(dead_code)]
 mod template;
 
-/// Generates a protocol's source file, golden script and playground, and registers the protocol.
+/// Creates a protocol's folder, and adds it to the list of protocols.
 pub fn protocol(slug: &str) -> Result<()> {
-    let name = Name::parse(slug)?;
-    let module = &name.module;
-    let source = format!("crates/protocols/src/{module}.rs");
-    let scripts = format!("crates/protocols/scripts/{slug}");
-    create(&source, &name.substitute(PROTOCOL))?;
-    create(&format!("{scripts}/no-faults.txt"), &name.substitute(PROTOCOL_SCRIPT))?;
-    create(&format!("{scripts}/DIGEST"), "unpinned: run the `digests` test to get the value\n")?;
-    let playground = format!("{CONTENT_DIR}/playgrounds/{slug}-playground.md");
-    create(&playground, &name.substitute(PLAYGROUND))?;
-    let lib = root().join("crates/protocols/src/lib.rs");
-    let updated = with_protocol(&fs::read_to_string(&lib)?, &name);
-    fs::write(&lib, updated.context("no protocol list found in crates/protocols/src/lib.rs")?)?;
-    println!(
-        "  registered it in crates/protocols/src/lib.rs\n\nNext steps:\n\
-        1. Run `cargo xtask test {slug}`. It fails because the server doesn't store writes yet.\n\
-        2. Write the roles, messages and rules in {source}, citing the paper's sections.\n\
-        3. Add a property for each guarantee, a knob that disables each key rule, and scripts in {scripts}/.\n\
-        4. Give it a verdict and an entry in {CONTENT_DIR}/presentations.yaml, and write three dares in {playground}.\n\
-        5. Describe its assumptions and omissions in docs/model.md.\n\
-        6. Run `cargo xtask generate` and translate the new messages in locales/."
-    );
+    let values = [("__slug__", slug), ("__title__", &title(slug)?)];
+    let templates = root().join("xtask/templates/protocol");
+    let folder = protocol_folder(slug);
+    ensure!(!root().join(&folder).exists(), "{folder} already exists");
+    for template in walk(&templates)? {
+        create(&format!("{folder}/{}", template.strip_prefix(&templates)?.display()), &template, &values)?;
+    }
+    register("crates/protocols/src/lib.rs", |lib| with_protocol(lib, slug))?;
+    println!("\nNext, give it a playground: cargo xtask new-lesson {slug} --chapter <number>");
     Ok(())
 }
 
-/// Generates a lesson's Markdown file in the directory of its chapter.
-pub fn lesson(slug: &str, chapter: u8) -> Result<()> {
-    let name = Name::parse(slug)?;
-    let file = format!("{CONTENT_DIR}/{}/{slug}.md", chapter_directory(chapter)?);
-    create(&file, &lesson_source(&name, chapter))?;
-    println!(
-        "\nNext steps:\n\
-        1. Write the steps, predictions and goals in {file}.\n\
-        2. Add its slug to {CONTENT_DIR}/course.txt, and the terms that it introduces to words.txt.\n\
-        3. Run `cargo run -p faultline-cli -- verify {slug}` to see which checks fail."
-    );
+/// Creates a draft lesson on `protocol`, and adds it to the end of its chapter.
+pub fn lesson(slug: &str, chapter: u8, protocol: &str) -> Result<()> {
+    let is_known = root().join(protocol_folder(protocol)).join("scripts").exists();
+    ensure!(is_known, "unknown protocol `{protocol}`: choose one with --protocol");
+    let values = [
+        ("__slug__", slug),
+        ("__title__", &title(slug)?),
+        ("__chapter__", &chapter.to_string()),
+        ("__protocol__", protocol),
+    ];
+    let file = format!("content/lessons/{}/{slug}.md", chapter_directory(chapter)?);
+    create(&file, &root().join("xtask/templates/lesson.md"), &values)?;
+    register("content/course.txt", |course| with_lesson(course, slug, chapter))?;
+    println!("\nTo see what the draft still lacks: cargo xtask test {protocol}");
     Ok(())
+}
+
+fn protocol_folder(slug: &str) -> String {
+    format!("crates/protocols/src/{}", slug.replace('-', "_"))
 }
 
 /// Returns the name of a chapter's directory, such as `06-consensus`.
 fn chapter_directory(chapter: u8) -> Result<String> {
-    let prefix = format!("{chapter:02}-");
-    let entries = fs::read_dir(root().join(CONTENT_DIR))?.flatten();
-    let mut names = entries.filter_map(|entry| entry.file_name().into_string().ok());
-    names
-        .find(|name| name.starts_with(&prefix))
-        .with_context(|| format!("unknown chapter {chapter}: see {CONTENT_DIR}/course.txt"))
+    let entries = fs::read_dir(root().join("content/lessons"))?.flatten();
+    entries
+        .filter_map(|entry| entry.file_name().into_string().ok())
+        .find(|name| name.starts_with(&format!("{chapter:02}-")))
+        .with_context(|| format!("unknown chapter {chapter}: see content/course.txt"))
 }
 
-fn lesson_source(name: &Name, chapter: u8) -> String {
-    name.substitute(LESSON)
-        .replace("__title__", &name.title)
-        .replace("__chapter__", &chapter.to_string())
-        .replace("__minutes__", "7")
+/// Turns `two-phase-commit` into "Two phase commit". Fails if the slug is invalid.
+fn title(slug: &str) -> Result<String> {
+    let is_word = |word: &str| !word.is_empty() && word.chars().all(|c| matches!(c, 'a'..='z' | '0'..='9'));
+    ensure!(
+        slug.split('-').all(is_word) && slug.starts_with(char::is_alphabetic),
+        "invalid slug {slug:?}: expected lowercase words joined by hyphens, such as two-phase-commit"
+    );
+    Ok(slug[..1].to_ascii_uppercase() + &slug[1..].replace('-', " "))
 }
 
-/// A name in each of the case conventions that the templates use.
-#[derive(Debug, PartialEq, Eq)]
-struct Name {
-    /// `two-phase-commit`
-    slug: String,
-    /// `two_phase_commit`
-    module: String,
-    /// `TwoPhaseCommit`
-    type_name: String,
-    /// `Two phase commit`
-    title: String,
-}
-
-impl Name {
-    fn parse(slug: &str) -> Result<Name> {
-        let words: Vec<&str> = slug.split('-').collect();
-        let is_word = |word: &&str| {
-            !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
-        };
-        ensure!(
-            words.iter().all(is_word) && slug.starts_with(|c: char| c.is_ascii_lowercase()),
-            "invalid slug {slug:?}: expected lowercase words joined by hyphens, such as two-phase-commit"
-        );
-        Ok(Name {
-            slug: slug.to_owned(),
-            module: words.join("_"),
-            type_name: words.iter().map(|word| capitalize(word)).collect(),
-            title: capitalize(&words.join(" ")),
-        })
-    }
-
-    fn substitute(&self, template: &str) -> String {
-        template
-            .replace("__slug__", &self.slug)
-            .replace("__module__", &self.module)
-            .replace("__Name__", &self.type_name)
-            .replace("__Title__", &self.title)
-    }
-}
-
-fn capitalize(word: &str) -> String {
-    word[..1].to_ascii_uppercase() + &word[1..]
-}
-
-fn create(file: &str, content: &str) -> Result<()> {
+/// Copies `template` to `file`, replacing each placeholder with its value.
+fn create(file: &str, template: &Path, values: &[(&str, &str)]) -> Result<()> {
     let path = root().join(file);
     ensure!(!path.exists(), "{file} already exists");
-    fs::create_dir_all(path.parent().unwrap_or(Path::new(".")))?;
-    fs::write(&path, content).with_context(|| format!("cannot write {file}"))?;
+    let text = values.iter().fold(fs::read_to_string(template)?, |text, (from, to)| text.replace(from, to));
+    fs::create_dir_all(path.parent().unwrap_or(root()))?;
+    fs::write(&path, text).with_context(|| format!("cannot write {file}"))?;
     println!("  wrote {file}");
     Ok(())
 }
 
-/// Returns the source of `lib.rs` with the protocol's module declared in alphabetical order and its entry
-/// appended to the protocol list. Returns `None` if either list is missing.
-fn with_protocol(lib: &str, name: &Name) -> Option<String> {
-    let Name { slug, module, type_name, .. } = name;
-    let (declaration, entry) = (format!("pub mod {module};"), format!("{module} {type_name} \"{slug}\";"));
-    let mut lines: Vec<String> = lib.lines().map(str::to_owned).collect();
-    let is_module = |line: &String| line.starts_with("pub mod ") && line.ends_with(';');
-    let previous = lines.iter().rposition(|line| is_module(line) && *line < declaration);
-    let index = previous.map(|index| index + 1).or_else(|| lines.iter().position(is_module))?;
-    lines.insert(index, declaration);
-    let last = lines.iter().rposition(|line| line.ends_with("\";"))?;
-    let indent = lines[last].len() - lines[last].trim_start().len();
-    lines.insert(last + 1, " ".repeat(indent) + &entry);
+fn register(file: &str, add: impl Fn(&str) -> Option<String>) -> Result<()> {
+    let path = root().join(file);
+    let text = add(&fs::read_to_string(&path)?).with_context(|| format!("cannot find the list in {file}"))?;
+    fs::write(path, text)?;
+    println!("  registered it in {file}");
+    Ok(())
+}
+
+/// Declares the protocol's module in alphabetical order, and appends its entry to the list.
+fn with_protocol(lib: &str, slug: &str) -> Option<String> {
+    let module = slug.replace('-', "_");
+    let declaration = format!("pub mod {module};");
+    let entry = format!("            {module} Server \"{slug}\";");
+    let mut lines: Vec<&str> = lib.lines().collect();
+    let first = lines.iter().position(|line| module_name(line).is_some())?;
+    let earlier = lines.iter().filter_map(|line| module_name(line)).filter(|name| **name < *module).count();
+    lines.insert(first + earlier, &declaration);
+    lines.insert(lines.iter().rposition(|line| line.ends_with("\";"))? + 1, &entry);
+    Some(lines.join("\n") + "\n")
+}
+
+fn module_name(line: &str) -> Option<&str> {
+    line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';')
+}
+
+fn with_lesson(course: &str, slug: &str, chapter: u8) -> Option<String> {
+    let mut lines: Vec<&str> = course.lines().collect();
+    let heading = lines.iter().position(|line| line.starts_with(&format!("{chapter} ")))?;
+    let length = lines[heading..].iter().take_while(|line| !line.is_empty()).count();
+    lines.insert(heading + length, slug);
     Some(lines.join("\n") + "\n")
 }
 
@@ -151,24 +117,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn converts_slug_to_each_case() {
-        let name = Name::parse("two-phase-commit").unwrap();
-        assert_eq!(name.module, "two_phase_commit");
-        assert_eq!(name.type_name, "TwoPhaseCommit");
-        assert_eq!(name.title, "Two phase commit");
+    fn only_valid_slugs_have_a_title() {
+        assert_eq!(title("two-phase-commit").unwrap(), "Two phase commit");
         for invalid in ["", "Raft", "two--phase", "2pc", "a_b", "a/b", "../a"] {
-            assert!(Name::parse(invalid).is_err(), "{invalid}");
+            assert!(title(invalid).is_err(), "{invalid}");
         }
-    }
-
-    #[test]
-    fn substitutes_every_placeholder() {
-        let name = Name::parse("raft").unwrap();
-        for template in [PROTOCOL, PROTOCOL_SCRIPT] {
-            assert!(!name.substitute(template).contains("__"), "{template}");
-        }
-        let lesson = lesson_source(&name, 6);
-        assert!(!lesson.contains("__") && lesson.contains("\ntitle: Raft\nhook: "), "{lesson}");
     }
 
     #[test]
@@ -179,11 +132,18 @@ mod tests {
 
     #[test]
     fn registers_protocol_in_lib() {
-        let lib = "//! Top.\n\npub mod b;\npub mod d;\n\nlist {\n    b B \"b\";\n}\n";
-        let register = |slug| with_protocol(lib, &Name::parse(slug).unwrap()).unwrap();
-        assert!(register("a").contains("\n\npub mod a;\npub mod b;\npub mod d;\n\n"));
-        assert!(register("c-d").contains("\npub mod b;\npub mod c_d;\npub mod d;\n"));
-        assert!(register("c-d").ends_with("\n    b B \"b\";\n    c_d CD \"c-d\";\n}\n"));
-        assert_eq!(with_protocol("//! Top.\n", &Name::parse("a").unwrap()), None);
+        let lib = "//! Top.\n\nmod b;\npub mod d;\n\nlist {\n    d D \"d\";\n}\n";
+        let register = |slug| with_protocol(lib, slug).unwrap();
+        assert!(register("a").contains("\n\npub mod a;\nmod b;\n"));
+        assert!(register("c-d").contains("\nmod b;\npub mod c_d;\npub mod d;\n"));
+        assert!(register("c-d").ends_with(" c_d Server \"c-d\";\n}\n"));
+        assert_eq!(with_protocol("//! Top.\n", "a"), None);
+    }
+
+    #[test]
+    fn registers_lesson_at_the_end_of_its_chapter() {
+        let register = |chapter| with_lesson("1 One\na\n\n2 Two\nb\n", "new", chapter).unwrap();
+        assert_eq!(register(1), "1 One\na\nnew\n\n2 Two\nb\n");
+        assert_eq!(register(2), "1 One\na\n\n2 Two\nb\nnew\n");
     }
 }

@@ -5,6 +5,7 @@ mod browser;
 mod native;
 mod protocol;
 mod report;
+mod tutorial;
 
 use std::process::Command;
 use std::time::Instant;
@@ -60,6 +61,8 @@ enum Part {
     Experiments,
     /// (full) The freshness of the files that `cargo xtask generate` writes
     Generated,
+    /// (full) The steps of docs/tutorial.md, in a copy of the repository
+    Tutorial,
     /// (full) Clippy and the tests for the programs in tools/
     Tools,
     /// (full) The release build, and every test in Chromium, including download sizes and exports
@@ -112,6 +115,9 @@ const STEPS: &[Step] = {
         ("Long searches", &[Searches], |run| run.slow_tests(native::SEARCHES)),
         ("Experiments", &[Experiments], |run| run.slow_tests(native::EXPERIMENTS)),
         ("Generated files", &[Generated], |run| run.slow_tests(native::GENERATED)),
+        ("The tutorial", &[Tutorial], |run| {
+            run.unless_filtered(|| tutorial::run().map(|()| Outcome::Passed))
+        }),
         ("The rest of the release build", &[Release, Engines], |run| run.finish_build(Build::Release)),
         ("The build's tools", &[Tools], |run| run.unless_filtered(check_tools)),
         ("All tests in Chromium", &[Release], |run| {

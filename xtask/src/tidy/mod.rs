@@ -8,9 +8,10 @@ mod text;
 
 use std::fmt;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
+use xtask::files::repository_files;
 
-use crate::shell::{capture, program, root};
+use crate::shell::root;
 
 /// A lint violation.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,13 +29,10 @@ impl fmt::Display for Finding {
 
 /// Lints every file that Git tracks or would track. Fails if there are any findings.
 pub fn run() -> Result<()> {
-    let listing =
-        capture(program("git").args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]))
-            .context("git ls-files failed")?;
     let mut findings = Vec::new();
     let mut file_count = 0;
-    for file in listing.split('\0').filter(|file| !file.is_empty()) {
-        // Skip deleted and binary files.
+    for file in &repository_files()? {
+        // Skip binary files.
         let Ok(content) = std::fs::read_to_string(root().join(file)) else {
             continue;
         };

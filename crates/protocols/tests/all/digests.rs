@@ -18,11 +18,13 @@ macro_rules! digest_tests {
 
 faultline_protocols::every_protocol!(digest_tests);
 
-#[allow(clippy::disallowed_methods, reason = "the variable doesn't affect the runs")]
+#[allow(clippy::disallowed_methods, reason = "the variables don't affect the runs")]
 fn check(slug: &str) {
     let path = format!("{}/src/{}/DIGEST", env!("CARGO_MANIFEST_DIR"), slug.replace('-', "_"));
     let digest = combined_digest(slug).unwrap();
-    if std::env::var_os("FAULTLINE_UPDATE_DIGESTS").is_some() {
+    // The first run pins a new protocol. CI must find the file committed.
+    let is_new = !std::fs::exists(&path).unwrap() && std::env::var_os("CI").is_none();
+    if is_new || std::env::var_os("FAULTLINE_UPDATE_DIGESTS").is_some() {
         return std::fs::write(path, digest + "\n").unwrap();
     }
     let pinned = std::fs::read_to_string(path).unwrap();

@@ -9,7 +9,7 @@ use super::Page;
 
 /// The values substituted for the placeholders in the lesson template.
 const PLACEHOLDERS: [(&str, &str); 4] =
-    [("slug", "my-lesson"), ("title", "My lesson"), ("chapter", "9"), ("minutes", "3")];
+    [("slug", "my-lesson"), ("title", "My lesson"), ("chapter", "9"), ("protocol", "raft")];
 
 /// Generates the pages. The editor needs the course `outline` to resolve prerequisites, and the `compiled` lessons and
 /// playgrounds for its starting points.

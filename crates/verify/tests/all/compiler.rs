@@ -330,18 +330,32 @@ fn sizes_are_bounded() {
     assert!(compile("a.md", &file(&bomb)).is_err());
 }
 
-/// The output of `cargo xtask new-lesson` compiles, and its failing checks serve as a to-do list.
-#[test]
-fn lesson_template_compiles() {
+fn lesson_template(protocol: &str) -> String {
     let template = include_str!("../../../../xtask/templates/lesson.md");
-    let placeholders = [("slug", "a-lesson"), ("title", "A lesson"), ("chapter", "1"), ("minutes", "7")];
-    let text = placeholders
-        .iter()
-        .fold(template.to_owned(), |text, (name, value)| text.replace(&format!("__{name}__"), value));
-    let lesson = compile("template.md", &text).unwrap_or_else(|error| panic!("{error}"));
-    let report = faultline_verify::check(&lesson);
-    let failures: Vec<&str> = report.failures().map(|finding| finding.subject.as_str()).collect();
-    assert_eq!(failures, ["the last step", "the time", "the shape", "the quiz"], "{report}");
+    template
+        .replace("__slug__", "a")
+        .replace("__title__", "A")
+        .replace("__chapter__", "1")
+        .replace("__protocol__", protocol)
+}
+
+#[test]
+fn a_draft_is_excused_only_from_the_editorial_checks() {
+    let check = |text: &str| faultline_verify::check(&compile("a.md", text).unwrap());
+    let draft = lesson_template("paxos");
+    let report = check(&draft);
+    assert!(report.passed() && report.to_string().contains("warning: "), "{report}");
+    assert!(!check(&draft.replace("draft: true\n", "")).passed());
+    assert!(!check(&draft.replace("{ fault: crash }", "{ violated: agreement }")).passed());
+}
+
+#[test]
+fn a_lesson_outside_the_course_can_define_terms() {
+    let text = lesson_template("raft")
+        .replace("glossary: {}", "glossary: { gizmo: A small thing. }")
+        .replace("running system", "[gizmo](word:gizmo)")
+        .replace("terms: []", "terms: [gizmo]");
+    assert_eq!(compile("a.md", &text).unwrap().recap.terms[0].definition, "A small thing.");
 }
 
 #[test]
