@@ -176,7 +176,7 @@ async function startWebKit(processes: Processes, directory: string): Promise<Sen
       DISPLAY: `:${display.trim()}`,
       GDK_BACKEND: 'x11',
       // Compile on the main thread, so that code changes tiers at the same point on any machine. See "WebKit traps"
-      // in CONTRIBUTING.md.
+      // in docs/testing.md.
       JSC_useConcurrentJIT: process.env.JSC_useConcurrentJIT ?? '0',
       WEBKIT_DISABLE_COMPOSITING_MODE: '1',
       XDG_CACHE_HOME: directory,

@@ -130,7 +130,7 @@ impl Suite {
     /// Runs the tests that read third-party histories and logs, or skips them if no corpus is configured.
     pub fn run_corpus(&self, report: &mut Report) -> Result<Outcome> {
         let Some(corpus) = std::env::var_os(CORPUS_VAR).filter(|path| !path.is_empty()) else {
-            return Ok(Outcome::Skipped(format!("{CORPUS_VAR} isn't set (see CONTRIBUTING.md)")));
+            return Ok(Outcome::Skipped(format!("{CORPUS_VAR} isn't set (see docs/testing.md)")));
         };
         // Tests run in their crate's directory, so a relative path wouldn't resolve.
         let corpus =

@@ -1,6 +1,6 @@
 //! Recorded histories get their known verdicts, in every supported syntax and workload.
 //!
-//! The `corpus_*` tests read third-party data from the directory in `FAULTLINE_CORPUS`; see CONTRIBUTING.md.
+//! The `corpus_*` tests read third-party data from the directory in `FAULTLINE_CORPUS`; see docs/testing.md.
 
 use std::fs;
 use std::path::{Path, PathBuf};

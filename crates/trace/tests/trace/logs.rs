@@ -1,6 +1,6 @@
 //! Parsing of logs and traces, including corrupted and contradictory ones.
 //!
-//! The `corpus_*` tests read third-party data from the directory in `FAULTLINE_CORPUS`; see CONTRIBUTING.md.
+//! The `corpus_*` tests read third-party data from the directory in `FAULTLINE_CORPUS`; see docs/testing.md.
 
 use std::fmt::Write as _;
 use std::path::Path;
