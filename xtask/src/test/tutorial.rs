@@ -9,10 +9,10 @@ use xtask::files::{repository_files, walk};
 
 use crate::shell::{self, capture, program, remove_dir, root, target_dir};
 
-/// The paths that the tutorial changes: the lesson, the protocol, and the registration of each.
+/// The paths that the tutorial changes, in Git's order: the lesson, the protocol, and the registration of each.
 const PLACES: [&str; 4] = [
-    "content/lessons/06-consensus/ring-election.md",
     "content/course.txt",
+    "content/lessons/06-consensus/ring-election.md",
     "crates/protocols/src/chang_roberts/",
     "crates/protocols/src/lib.rs",
 ];
@@ -125,7 +125,7 @@ mod tests {
     #[test]
     fn the_tutorial_uses_only_real_commands_and_scaffolded_files() -> Result<()> {
         let template = root().join("xtask/templates/protocol");
-        let [lesson, _, protocol, _] = PLACES;
+        let [_, lesson, protocol, _] = PLACES;
         for instruction in parse(include_str!("../../../docs/tutorial.md"))? {
             match instruction {
                 Instruction::Run(line) if line.starts_with("cargo xtask ") => {
