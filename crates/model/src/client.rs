@@ -7,11 +7,10 @@ use serde::Serialize;
 use crate::{Body, Cx, Duration, Hue, Mood, NodeSummary, OpId, Protocol, RuleId};
 
 /// Timeout and retry settings for [`PendingRequests`].
-///
-/// A protocol that uses these types must start its [`crate::rules!`] block with a `clients` line, which
-/// declares the client rules.
 #[derive(Clone, Debug)]
 pub struct ClientConfig<P: Protocol> {
+    /// The rules to cite.
+    pub rules: ClientRules,
     /// The result reported when the client gives up, usually [`crate::Response::Unknown`].
     pub timeout_result: P::Ret,
     /// Creates the timeout timer for an operation.
@@ -20,12 +19,20 @@ pub struct ClientConfig<P: Protocol> {
     pub retry_policy: fn(&P::Params) -> (Duration, u64),
 }
 
-// These ids must match the order in which `rules!` declares the client rules.
-const CLIENT_REQUEST: RuleId = RuleId(0);
-const CLIENT_RESPONSE: RuleId = RuleId(1);
-const GIVE_UP: RuleId = RuleId(2);
-const LATE_RESPONSE: RuleId = RuleId(3);
-const CLIENT_RETRY: RuleId = RuleId(4);
+/// The rules that a client applies. The `clients` line of [`crate::rules!`] declares them as `CLIENT_RULES`.
+#[derive(Clone, Copy, Debug)]
+pub struct ClientRules {
+    /// Sends a new request.
+    pub request: RuleId,
+    /// Completes an operation.
+    pub response: RuleId,
+    /// Abandons a request after its last attempt.
+    pub give_up: RuleId,
+    /// Ignores a response or a timeout for a request that is no longer pending.
+    pub late_response: RuleId,
+    /// Sends a request again, or `None` if the client never does.
+    pub retry: Option<RuleId>,
+}
 
 /// A request that is waiting for a response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -76,7 +83,7 @@ impl<Op> PendingRequests<Op> {
         cx: &mut Cx<'_, P>,
         send: impl FnOnce(&PendingRequest<Op>, &mut Cx<'_, P>),
     ) {
-        cx.because(CLIENT_REQUEST);
+        cx.because(config.rules.request);
         self.0.push(PendingRequest { id, op, attempts: 0 });
         self.send_attempt(self.0.len() - 1, config, cx, send);
     }
@@ -102,14 +109,16 @@ impl<Op> PendingRequests<Op> {
         cx: &mut Cx<'_, P>,
         send: impl FnOnce(&PendingRequest<Op>, &mut Cx<'_, P>),
     ) {
-        match self.0.iter().position(|request| request.id == id) {
-            None => cx.because(LATE_RESPONSE),
-            Some(index) if self.0[index].attempts < (config.retry_policy)(cx.params()).1 => {
-                cx.because(CLIENT_RETRY);
+        let Some(index) = self.0.iter().position(|request| request.id == id) else {
+            return cx.because(config.rules.late_response);
+        };
+        match config.rules.retry {
+            Some(retry) if self.0[index].attempts < (config.retry_policy)(cx.params()).1 => {
+                cx.because(retry);
                 self.send_attempt(index, config, cx, send);
             }
-            Some(index) => {
-                cx.because(GIVE_UP);
+            _ => {
+                cx.because(config.rules.give_up);
                 self.0.remove(index);
                 cx.reply(id, config.timeout_result.clone());
             }
@@ -125,9 +134,9 @@ impl<Op> PendingRequests<Op> {
         cx: &mut Cx<'_, P>,
     ) {
         let Some(index) = self.0.iter().position(|request| request.id == id) else {
-            return cx.because(LATE_RESPONSE);
+            return cx.because(config.rules.late_response);
         };
-        cx.because(CLIENT_RESPONSE);
+        cx.because(config.rules.response);
         self.0.remove(index);
         cx.cancel_timer((config.timer)(id));
         cx.reply(id, result.into());

@@ -44,7 +44,7 @@ pub mod text;
 pub use annotation::{Annotation, MilestoneRef};
 pub use bandwidth::Bandwidth;
 pub use checker::Checker;
-pub use client::{ClientConfig, PendingRequest, PendingRequests};
+pub use client::{ClientConfig, ClientRules, PendingRequest, PendingRequests};
 pub use clock::{Clock, Correction};
 pub use cx::{Cx, Effect, NodeEnv, Outbox, TimerChange};
 pub use decimal::{format_decimal, parse_decimal};

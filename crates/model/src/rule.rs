@@ -53,19 +53,30 @@ impl Metadata {
 /// ```
 #[macro_export]
 macro_rules! rules {
+    (clients $source:literal; $($rules:tt)*) => {
+        $crate::rules! {
+            @clients $source, Some(CLIENT_RETRY);
+            CLIENT_RETRY = "client-retry", "times out and retries the request", $source;
+            $($rules)*
+        }
+    };
     (clients once $source:literal; $($rules:tt)*) => {
+        $crate::rules! { @clients $source, None; $($rules)* }
+    };
+    (@clients $source:literal, $retry:expr; $($rules:tt)*) => {
+        /// The rules that this protocol's clients apply.
+        pub const CLIENT_RULES: $crate::ClientRules = $crate::ClientRules {
+            request: CLIENT_REQUEST,
+            response: CLIENT_RESPONSE,
+            give_up: GIVE_UP,
+            late_response: LATE_RESPONSE,
+            retry: $retry,
+        };
         $crate::rules! {
             CLIENT_REQUEST = "client-request", "sends the request", $source;
             CLIENT_RESPONSE = "client-response", "completes the operation", $source;
             GIVE_UP = "give-up", "gives up without knowing whether the operation took effect", $source;
             LATE_RESPONSE = "late-response", "ignores it because the request is no longer pending", $source;
-            $($rules)*
-        }
-    };
-    (clients $source:literal; $($rules:tt)*) => {
-        $crate::rules! {
-            clients once $source;
-            CLIENT_RETRY = "client-retry", "times out and retries the request", $source;
             $($rules)*
         }
     };

@@ -2,10 +2,11 @@
 
 use faultline_model::prelude::*;
 
-use super::{Ctx, IGNORE, Msg, Node, Op, RECONFIGURE, ReadMode, Timer, Update};
+use super::{CLIENT_RULES, Ctx, IGNORE, Msg, Node, Op, RECONFIGURE, ReadMode, Timer, Update};
 
 /// Clients send each request up to five times before reporting its outcome as unknown.
 const CLIENT_CONFIG: ClientConfig<Node> = ClientConfig {
+    rules: CLIENT_RULES,
     timeout_result: Response::Unknown,
     timer: Timer::Timeout,
     retry_policy: |knobs| (knobs.client_timeout, 5),

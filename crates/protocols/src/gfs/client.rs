@@ -6,12 +6,14 @@ use faultline_model::prelude::*;
 
 use super::chunk::describe;
 use super::{
-    AWAIT, BLOCKS_PER_CHUNK, Block, CACHE_EXPIRES, Ctx, Gfs, Handle, IGNORE, Knobs, LATE_RESPONSE, Lease,
-    Location, MASTER, Msg, Mutation, NEXT_CHUNK, Op, PUSH, READ, RETRY, Timer, WRITE, WriteId,
+    AWAIT, BLOCKS_PER_CHUNK, Block, CACHE_EXPIRES, CLIENT_RULES, Ctx, Gfs, Handle, IGNORE, Knobs,
+    LATE_RESPONSE, Lease, Location, MASTER, Msg, Mutation, NEXT_CHUNK, Op, PUSH, READ, RETRY, Timer, WRITE,
+    WriteId,
 };
 
 /// With the default timeout, 16 attempts outlast the lease of a crashed primary.
 const CONFIG: ClientConfig<Gfs> = ClientConfig {
+    rules: CLIENT_RULES,
     timeout_result: Response::Unknown,
     timer: Timer::Timeout,
     retry_policy: |knobs| (knobs.client_timeout, 16),

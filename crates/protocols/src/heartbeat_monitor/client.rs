@@ -2,9 +2,10 @@
 
 use faultline_model::prelude::*;
 
-use super::{Ctx, HeartbeatMonitor, Msg, Op, Timer};
+use super::{CLIENT_RULES, Ctx, HeartbeatMonitor, Msg, Op, Timer};
 
 const CLIENT_CONFIG: ClientConfig<HeartbeatMonitor> = ClientConfig {
+    rules: CLIENT_RULES,
     timeout_result: Response::Unknown,
     timer: Timer::Timeout,
     retry_policy: |knobs| (knobs.client_timeout, 1),

@@ -138,6 +138,7 @@ impl MultiPaxos {
 
 impl LogProtocol for MultiPaxos {
     const CLIENT: ClientConfig<Self> = ClientConfig {
+        rules: CLIENT_RULES,
         timeout_result: Response::Unknown,
         timer: Timer::Retry,
         retry_policy: |knobs| (knobs.client_timeout, MAX_ATTEMPTS),

@@ -2,9 +2,10 @@
 
 use faultline_model::prelude::*;
 
-use super::{Ctx, IGNORE, Msg, Op, PrimaryBackup, REDIRECT, Timer, other_server};
+use super::{CLIENT_RULES, Ctx, IGNORE, Msg, Op, PrimaryBackup, REDIRECT, Timer, other_server};
 
 const CLIENT_CONFIG: ClientConfig<PrimaryBackup> = ClientConfig {
+    rules: CLIENT_RULES,
     timeout_result: Response::Unknown,
     timer: Timer::Timeout,
     retry_policy: |knobs| (knobs.client_timeout, 5),

@@ -3,10 +3,12 @@
 use faultline_model::prelude::*;
 
 use super::{
-    Ctx, IGNORE, LEARN_PRIMARY, Msg, NO_SUCH_SERVER, Op, Position, Read, ReplicaLag, Timeline, Timer, Write,
+    CLIENT_RULES, Ctx, IGNORE, LEARN_PRIMARY, Msg, NO_SUCH_SERVER, Op, Position, Read, ReplicaLag, Timeline,
+    Timer, Write,
 };
 
 const CLIENT_CONFIG: ClientConfig<ReplicaLag> = ClientConfig {
+    rules: CLIENT_RULES,
     timeout_result: Response::Unknown,
     timer: Timer::Timeout,
     retry_policy: |knobs| (knobs.timeout, 3),

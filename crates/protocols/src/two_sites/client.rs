@@ -2,9 +2,10 @@
 
 use faultline_model::prelude::*;
 
-use super::{Ctx, Msg, Op, Timer, TwoSites};
+use super::{CLIENT_RULES, Ctx, Msg, Op, Timer, TwoSites};
 
 const CLIENT_CONFIG: ClientConfig<TwoSites> = ClientConfig {
+    rules: CLIENT_RULES,
     timeout_result: Response::Unknown,
     timer: Timer::Timeout,
     retry_policy: |knobs| (knobs.client_timeout, 1),

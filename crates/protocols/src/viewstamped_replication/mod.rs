@@ -144,6 +144,7 @@ impl ViewstampedReplication {
 
 impl LogProtocol for ViewstampedReplication {
     const CLIENT: ClientConfig<Self> = ClientConfig {
+        rules: CLIENT_RULES,
         timeout_result: Response::Unknown,
         timer: Timer::Retry,
         retry_policy: |knobs| (knobs.client_timeout, MAX_ATTEMPTS),
