@@ -97,7 +97,9 @@ impl Protocol for Manager {
 }
 
 impl ProtocolDisplay for Manager {
-    fn summary(&self, _: &NoParams, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &NoParams, _: &Cast, _: &()) -> NodeSummary {
         NodeSummary::default()
     }
 

@@ -304,7 +304,9 @@ impl Protocol for Node {
 }
 
 impl ProtocolDisplay for Node {
-    fn summary(&self, _: &Config, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Config, _: &Cast, _: &()) -> NodeSummary {
         let Member { role, body, .. } = *self.member();
         let summary = match self.error {
             Some(_) => NodeSummary::new(msg!("halted"), body, Hue::Red).mood(Mood::Worried),

@@ -89,7 +89,7 @@ pub struct NodeEnv<'a> {
 pub struct Cx<'a, P: Protocol> {
     env: NodeEnv<'a>,
     params: &'a P::Params,
-    outbox: &'a mut Outbox<P>,
+    pub(crate) outbox: &'a mut Outbox<P>,
 }
 
 impl<'a, P: Protocol> Cx<'a, P> {

@@ -2,7 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Cast, Figure, FigureKind, GlobalState, MessageLabel, NodeId, NodeSummary, Observable, Protocol};
+use crate::{
+    Cast, Figure, FigureKind, GlobalState, MessageLabel, NodeId, NodeSummary, Observable, Protocol,
+    Transition,
+};
 
 /// A judgment about the system, never about the learner.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -51,8 +54,19 @@ pub trait Conditions {
 ///
 /// Nothing here can affect a run, because the engine's transition function needs only [`Protocol`].
 pub trait ProtocolDisplay: Protocol {
+    /// The counters and history that are shown for a node but aren't part of its state, or `()` for none.
+    ///
+    /// Handlers can't see it, and digests and fingerprints leave it out. A crashed node keeps it until it restarts.
+    type DisplayState: Clone + Default + 'static;
+
+    /// Updates this node's display state after each handler call. The model checker skips it, so properties must use
+    /// [`Protocol::Ghost`] instead.
+    fn update_display(&self, display: &mut Self::DisplayState, step: &Transition<'_, Self>) {
+        let _ = (display, step);
+    }
+
     /// Returns the summary that the stage displays for this node.
-    fn summary(&self, params: &Self::Params, cast: &Cast) -> NodeSummary;
+    fn summary(&self, params: &Self::Params, cast: &Cast, display: &Self::DisplayState) -> NodeSummary;
 
     /// Returns the label that the stage displays for a message.
     fn label(msg: &Self::Msg, cast: &Cast) -> MessageLabel;
@@ -86,5 +100,17 @@ pub trait ProtocolDisplay: Protocol {
     fn observables_of(state: &GlobalState<'_, Self>, subject: &str) -> Vec<Observable> {
         let _ = subject;
         Self::observables(state)
+    }
+}
+
+impl<'a, P: ProtocolDisplay> GlobalState<'a, P> {
+    /// Returns a node's display state.
+    pub fn display(&self, node: NodeId) -> &'a P::DisplayState {
+        (self.erased_display)(node).downcast_ref().expect("the display state belongs to this protocol")
+    }
+
+    /// Returns the display state of every node, including those that are down.
+    pub fn displays(&self) -> impl Iterator<Item = &'a P::DisplayState> {
+        self.cast.iter().map(|(node, _)| self.display(node))
     }
 }

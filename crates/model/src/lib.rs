@@ -36,6 +36,7 @@ mod sorted;
 mod summary;
 mod symmetry;
 mod time;
+mod transition;
 mod zipf;
 
 pub mod format;
@@ -79,6 +80,7 @@ pub use summary::{
 };
 pub use symmetry::{ProtocolValue, Renamed, Renaming, Unordered};
 pub use time::{Duration, Offset, ParseTimeError, Time};
+pub use transition::{Transition, Trigger};
 pub use zipf::Zipf;
 
 /// Common imports for protocol implementations.
@@ -91,6 +93,7 @@ pub mod prelude {
         FigureKind, GlobalState, Hue, Kind, Knob, KnobKind, Latency, MessageLabel, Metadata, Mood, Never,
         NodeId, NodeSummary, Observable, OpId, PendingRequest, PendingRequests, Property, Protocol,
         ProtocolDisplay, Response, SearchHints, SortedMap, SortedSet, Storage, Symbol, SystemVerdict, Time,
-        Tone, Verdict, Version, check_monotonic_versions, choice, operations, params, rules, violation,
+        Tone, Transition, Trigger, Verdict, Version, check_monotonic_versions, choice, operations, params,
+        rules, violation,
     };
 }

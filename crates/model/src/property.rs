@@ -1,5 +1,6 @@
 //! Safety, liveness and reachability properties.
 
+use std::any::Any;
 use std::fmt;
 
 use faultline_i18n::{msg, tr};
@@ -59,6 +60,8 @@ pub struct GlobalState<'a, P: Protocol> {
     pub cast: &'a Cast,
     /// Returns a node's state and whether it is up. A crashed node has its last state before the crash.
     pub node: &'a dyn Fn(NodeId) -> (&'a P, bool),
+    /// The source of [`GlobalState::display`], whose type a [`Protocol`] doesn't know.
+    pub erased_display: &'a dyn Fn(NodeId) -> &'a dyn Any,
     /// The ghost state accumulated over the run.
     pub ghost: &'a P::Ghost,
     /// The client operations so far.

@@ -6,7 +6,9 @@ use serde::Serialize;
 
 /// A value that is ignored by equality and hashing, and so by digests and searches.
 ///
-/// Protocol logic must not depend on it.
+/// Protocol logic must not depend on it. Prefer [`faultline_model::ProtocolDisplay::DisplayState`], which handlers can't
+/// see. This is for values that must travel in a message, survive on disk or reach the ghost state, and for those that
+/// only the inside of a handler knows.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct DisplayOnly<T>(pub T);
 

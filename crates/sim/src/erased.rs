@@ -27,11 +27,12 @@ pub(crate) trait Value: Any {
     fn hash(&self, renaming: Option<&Renaming>, hasher: &mut StableHasher);
 }
 
-/// The protocol state of a node.
+/// The protocol state of a node, and its display state.
 pub(crate) trait State: Value {
     fn clone_box(&self) -> Box<dyn State>;
     /// Overwrites `self` with a state of the same protocol.
     fn copy_from(&mut self, other: &dyn State);
+    fn display(&self) -> &dyn Any;
     fn tree(&self) -> Tree;
 }
 
@@ -124,6 +125,8 @@ pub(crate) trait AnyProtocol: Any {
     fn clone_box(&self) -> Box<dyn AnyProtocol>;
     /// Overwrites `self` with `other`. Returns `false` and does nothing if `other` is a different protocol.
     fn copy_from(&mut self, other: &dyn AnyProtocol) -> bool;
+    /// Stops updating the nodes' display state, which a search never reads.
+    fn freeze_display(&mut self);
 
     fn metadata(&self) -> &'static Metadata;
     fn is_linked(&self, cast: &Cast, from: NodeId, to: NodeId) -> bool;

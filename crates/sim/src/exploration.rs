@@ -128,6 +128,7 @@ impl System {
     pub fn fork_for_search(&self) -> System {
         let mut copy = self.clone();
         copy.search_mode = true;
+        copy.protocol.freeze_display();
         copy.symmetry_classes = Rc::default();
         copy.queue = Queue::default();
         copy.workload = Default::default();

@@ -23,7 +23,9 @@ use crate::{Config, Node, System};
 type State<'a> = GlobalState<'a, Node>;
 
 impl ProtocolDisplay for Node {
-    fn summary(&self, config: &Config, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, config: &Config, _: &Cast, _: &()) -> NodeSummary {
         cells::summary(self, config)
     }
 

@@ -5,7 +5,9 @@ use faultline_model::prelude::*;
 use super::{Msg, Server};
 
 impl ProtocolDisplay for Server {
-    fn summary(&self, _: &Self::Params, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Self::Params, _: &Cast, _: &()) -> NodeSummary {
         NodeSummary::new("server", Body::Server, Hue::Blue).cell("informed", self.informed)
     }
 

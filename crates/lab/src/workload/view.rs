@@ -49,7 +49,9 @@ impl<'a> View<'a> {
         // `GlobalState` is invariant in its lifetime. Rebuilding it lets `View` have one lifetime instead of two.
         let GlobalState { params, cast, ghost, history, now, clock, is_quiescent, .. } = *global;
         let node = &|id| (global.node)(id);
-        let global = &GlobalState { params, cast, node, ghost, history, now, clock, is_quiescent };
+        let erased_display = &|id| (global.erased_display)(id);
+        let global =
+            &GlobalState { params, cast, node, erased_display, ghost, history, now, clock, is_quiescent };
         check(&View { global, probe_error: OnceCell::new() })
     }
 

@@ -256,7 +256,9 @@ impl Protocol for AbdRegister {
 }
 
 impl ProtocolDisplay for AbdRegister {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, _: &Cast, _: &()) -> NodeSummary {
         match self {
             AbdRegister::Replica(replica) => replica.summary(),
             AbdRegister::Client(client) => client.summary(),

@@ -2,10 +2,49 @@
 
 use faultline_model::{format, prelude::*};
 
-use super::{Availability, Knobs, Msg, YEAR, figures};
+use super::figures::Weeks;
+use super::{
+    ADD_SPARE, Availability, CHECKPOINT_DONE, CLOSE, CORRELATED_FAILURE, FAIL, Knobs, Msg, Timer, UNPLUG,
+    YEAR, figures,
+};
+
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The part of a service's downtime spent on completed checkpoints.
+    pub(super) checkpoint_time: Duration,
+    /// Whether plug A has been pulled, and none of its machines has been repaired since.
+    pub(super) is_unplugged: bool,
+    /// The weeks in which a machine failed.
+    pub(super) failure_weeks: Weeks,
+    /// The weeks in which the service or the site went down.
+    pub(super) outage_weeks: Weeks,
+}
 
 impl ProtocolDisplay for Availability {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        match (self, step.rule, step.trigger) {
+            (Self::Service(service), Some(rule @ (FAIL | CORRELATED_FAILURE | UNPLUG)), _) => {
+                display.is_unplugged |= rule == UNPLUG;
+                display.failure_weeks.insert(step.now);
+                if !service.machines.contains(&true) {
+                    display.outage_weeks.insert(step.now);
+                }
+            }
+            (Self::Service(service), _, &Trigger::Timer(Timer::Repair(machine))) => {
+                display.is_unplugged &= !service.is_on_plug_a(machine);
+            }
+            (_, Some(CHECKPOINT_DONE), _) => {
+                display.checkpoint_time = display.checkpoint_time + step.cx.params().checkpoint_duration;
+            }
+            (_, Some(ADD_SPARE), _) => display.checkpoint_time = Duration::ZERO,
+            (_, Some(CLOSE), _) => display.outage_weeks.insert(step.now),
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, _: &DisplayState) -> NodeSummary {
         match self {
             Availability::Site(site) => {
                 let (role, hue) =
@@ -70,7 +109,7 @@ impl ProtocolDisplay for Availability {
         };
         let percent = 100.0 * (1.0 - site.annual_downtime.0 as f64 / YEAR.0 as f64);
         let mut unplugged = figures::services(global);
-        unplugged.retain(|(_, service, _)| service.is_unplugged.0);
+        unplugged.retain(|&(id, ..)| global.display(id).is_unplugged);
         let failed = unplugged.iter().find(|(_, service, _)| !service.is_up());
         vec![
             Observable::new("site.downtime", format::downtime(site.downtime.0)),

@@ -85,11 +85,11 @@ fn calendar(global: &GlobalState<'_, Availability>) -> Option<Lanes> {
     };
     let mut lanes = vec![];
     for (id, service, _) in services(global) {
-        let name = label(global.name(id), service);
-        lanes.push(row(id, name, service.outage_weeks.0, service.failure_weeks.0, service.downtime));
+        let (name, display) = (label(global.name(id), service), global.display(id));
+        lanes.push(row(id, name, display.outage_weeks, display.failure_weeks, service.downtime));
     }
     let (id, site) = site(global)?;
-    lanes.push(row(id, String::new(), site.outage_weeks.0, Weeks::default(), site.downtime));
+    lanes.push(row(id, String::new(), global.display(id).outage_weeks, Weeks::default(), site.downtime));
     let key = vec![
         card(tr!("up all week"), Hue::Green),
         card(tr!("outage"), Hue::Red),
@@ -104,7 +104,7 @@ fn downtime_sum(global: &GlobalState<'_, Availability>) -> Option<Lanes> {
     let seconds = |duration: Duration| duration.0 / 1_000_000;
     let (mut causes, services) = (vec![], services(global));
     let (id, total) = if let [(id, service, _)] = services[..] {
-        let pauses = service.checkpoint_time.0;
+        let pauses = global.display(id).checkpoint_time;
         let recoveries = Duration(service.downtime.0.saturating_sub(pauses.0));
         causes.push((None, tr!("Pauses").to_owned(), pauses, Hue::Amber));
         causes.push((None, tr!("Recovery").to_owned(), recoveries, Hue::Red));
@@ -154,10 +154,9 @@ pub(super) fn dependencies(global: &GlobalState<'_, Availability>) -> Option<Gra
         let parent =
             graph.add_vertex(2, top + rows(service) - 1, part(global.name(id), service.is_up(), hue));
         graph.edges.push(edge(parent, root, service.is_up(), hue));
-        let plugs =
-            [("A", top, !service.is_unplugged.0), ("B", top + 2, true)].map(|(name, half_row, is_live)| {
-                (graph.add_vertex(0, half_row, part(name, is_live, hue)), is_live)
-            });
+        let plugs = [("A", top, !global.display(id).is_unplugged), ("B", top + 2, true)].map(
+            |(name, half_row, is_live)| (graph.add_vertex(0, half_row, part(name, is_live, hue)), is_live),
+        );
         graph.proxies.push((plugs[0].0, id));
         for (index, &is_up) in (0_u16..).zip(&service.machines) {
             let state = if is_up { tr!("up") } else { tr!("down") };

@@ -3,12 +3,10 @@
 use faultline_model::prelude::*;
 use faultline_model::{Probability, Purpose};
 
-use super::figures::Weeks;
 use super::{
     ADD_SPARE, CHECKPOINT, CHECKPOINT_DONE, CORRELATED_FAILURE, Ctx, FAIL, Msg, REPAIR, REQUEST_SPARE, Timer,
     UNPLUG, WEEK, annualize,
 };
-use crate::display_only::DisplayOnly;
 
 /// Sampled latencies are capped at an hour, so times to failure are sampled at this scale and multiplied
 /// back.
@@ -37,18 +35,6 @@ pub struct Service {
     pub checkpointing: bool,
     /// The time of the last checkpoint or recovery.
     pub last_checkpoint: Time,
-    /// The part of `downtime` spent on completed checkpoints.
-    #[serde(skip)]
-    pub checkpoint_time: DisplayOnly<Duration>,
-    /// Whether plug A has been pulled, and none of its machines has been repaired since.
-    #[serde(skip)]
-    pub is_unplugged: DisplayOnly<bool>,
-    /// The weeks in which a machine failed.
-    #[serde(skip)]
-    pub failure_weeks: DisplayOnly<Weeks>,
-    /// The weeks in which the service went down.
-    #[serde(skip)]
-    pub outage_weeks: DisplayOnly<Weeks>,
 }
 
 impl Service {
@@ -68,7 +54,6 @@ impl Service {
             Timer::Fail(machine) => self.fail(machine, cx),
             Timer::Repair(machine) => {
                 cx.because(REPAIR);
-                self.is_unplugged.0 &= !self.is_on_plug_a(machine);
                 self.machines[machine as usize] = true;
                 self.schedule_failure(machine, cx);
             }
@@ -80,7 +65,6 @@ impl Service {
             Timer::Resume => {
                 cx.because(CHECKPOINT_DONE);
                 self.checkpointing = false;
-                self.checkpoint_time.0 = self.checkpoint_time.0 + cx.params().checkpoint_duration;
             }
             Timer::Week => {}
         }
@@ -99,7 +83,6 @@ impl Service {
     pub(super) fn unplug(&mut self, id: OpId, cx: &mut Ctx<'_>) {
         let was_up = self.is_up();
         cx.because(UNPLUG);
-        self.is_unplugged.0 = true;
         self.stop_machines(Service::is_on_plug_a, cx);
         self.report_status(was_up, cx);
         cx.reply(id, Response::Done("pulled".into()));
@@ -117,7 +100,6 @@ impl Service {
         self.machines.push(true);
         (self.measured_from, self.downtime, self.annual_downtime) =
             (cx.monotonic_time(), Duration::ZERO, None);
-        self.checkpoint_time.0 = Duration::ZERO;
         self.schedule_failure(self.machines.len() as u64 - 1, cx);
     }
 
@@ -142,9 +124,7 @@ impl Service {
         let (affected, survivors): (Vec<u64>, Vec<u64>) =
             running.partition(|&index| is_affected(self, index));
         let mut redo = Duration::ZERO;
-        self.failure_weeks.0.insert(cx.monotonic_time());
         if survivors.is_empty() {
-            self.outage_weeks.0.insert(cx.monotonic_time());
             redo = cx.monotonic_time().since(self.last_checkpoint).min(cx.params().checkpoint_interval);
             self.checkpointing = false;
             cx.cancel_timer(Timer::Checkpoint);

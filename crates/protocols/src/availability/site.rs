@@ -2,9 +2,7 @@
 
 use faultline_model::prelude::*;
 
-use super::figures::Weeks;
 use super::{CLOSE, Ctx, GRANT_SPARE, MEASURE, Msg, NO_SPARES, OPEN, RECORD_STATUS, Timer, WEEK, annualize};
-use crate::display_only::DisplayOnly;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -20,9 +18,6 @@ pub struct Site {
     pub weeks: u64,
     /// The downtime extrapolated to a year.
     pub annual_downtime: Duration,
-    /// The weeks in which the site went down.
-    #[serde(skip)]
-    pub outage_weeks: DisplayOnly<Weeks>,
 }
 
 impl Site {
@@ -45,7 +40,6 @@ impl Site {
             }
             (None, false) => {
                 self.down_since = Some(cx.monotonic_time());
-                self.outage_weeks.0.insert(cx.monotonic_time());
                 cx.because(CLOSE);
             }
             _ => cx.because(RECORD_STATUS),

@@ -300,7 +300,9 @@ impl Protocol for Process {
 }
 
 impl ProtocolDisplay for Process {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, _: &Cast, _: &()) -> NodeSummary {
         let (role, hue) = match (self.decided, self.phase) {
             (Some(_), _) => ("decided", Hue::Green),
             (None, Phase::Report) => ("reporting", Hue::Blue),

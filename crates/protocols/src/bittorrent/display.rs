@@ -8,7 +8,7 @@ use faultline_model::{Network, Table, TableRow};
 
 use super::download::Download;
 use super::properties::swarm;
-use super::{BitTorrent, Bitfield, Global, Knobs, Msg, Peer, Piece, SEED, Tracker};
+use super::{BitTorrent, Bitfield, Global, Knobs, Msg, Peer, Piece, SEED, STORE, Timer, Tracker, VERIFY};
 
 const SEED_HUE: Hue = Hue::Amber;
 const PEER_HUE: Hue = Hue::Teal;
@@ -32,13 +32,43 @@ type Link = ([u16; 2], Option<Hue>);
 /// A peer's ID and state, and whether it's up.
 type Member<'a> = (NodeId, &'a Peer, bool);
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// Whether this is the seed that published the file.
+    is_origin: bool,
+    uploads: u32,
+    /// The number of pieces that failed the hash check.
+    rejections: u32,
+    /// The local time at which the latest piece was stored.
+    last_stored: Time,
+    /// The neighbor that supplied the latest piece.
+    last_supplier: Option<NodeId>,
+    /// The neighbors that have supplied a piece.
+    suppliers: SortedSet<NodeId>,
+}
+
 impl ProtocolDisplay for BitTorrent {
+    type DisplayState = DisplayState;
+
     const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Network);
 
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        display.uploads += step.sent().filter(|(_, msg)| matches!(msg, Msg::Piece(..))).count() as u32;
+        match (step.rule, step.trigger) {
+            (_, Trigger::Boot) => display.is_origin = step.cx.me() == SEED,
+            (Some(VERIFY), _) => display.rejections += 1,
+            (Some(STORE), &(Trigger::Message(from, _) | Trigger::Timer(Timer::Download(from)))) => {
+                (display.last_stored, display.last_supplier) = (step.now, Some(from));
+                display.suppliers.insert(from);
+            }
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             BitTorrent::Tracker(tracker) => tracker_summary(tracker),
-            BitTorrent::Peer(peer) => peer_summary(peer, knobs),
+            BitTorrent::Peer(peer) => peer_summary(peer, display, knobs),
         }
     }
 
@@ -105,7 +135,7 @@ impl ProtocolDisplay for BitTorrent {
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let knobs = global.params;
         let finish_time = |node: NodeId, peer: &Peer| match peer.file.pieces == knobs.all_pieces() {
-            true => global.true_time(node, peer.stats.0.last_stored),
+            true => global.true_time(node, global.display(node).last_stored),
             false => global.now.0,
         };
         let unavailable = unavailable(global);
@@ -118,7 +148,7 @@ impl ProtocolDisplay for BitTorrent {
             fooled += u64::from(!peer.file.fakes().is_empty());
             held += peer.file.pieces.len();
             seeded += peer.file.seeded().len();
-            rejected += peer.stats.0.rejections;
+            rejected += global.display(node).rejections;
             longest_time = finish_time(node, peer).max(longest_time);
         }
         let (watched_pieces, others) = match watched(global) {
@@ -157,14 +187,14 @@ fn percent(part: u64, whole: u64) -> u64 {
 }
 
 /// Returns a card or an empty slot for each piece, or a gauge if the file has too many to list.
-fn pieces_cell(peer: &Peer, knobs: &Knobs) -> Cell {
+fn pieces_cell(peer: &Peer, display: &DisplayState, knobs: &Knobs) -> Cell {
     let pieces = peer.file.pieces;
     if knobs.pieces > MAX_CARDS {
         return Cell::level(msg!("pieces"), pieces.len(), knobs.pieces);
     }
     let cards = knobs.all_pieces().iter().map(|piece| match pieces.contains(piece) {
         true if peer.file.fakes().contains(piece) => Card::new("!").hue(Hue::Red).solid(true),
-        true => Card::new(piece).hue(source_hue(peer.is_origin.0)).solid(true),
+        true => Card::new(piece).hue(source_hue(display.is_origin)).solid(true),
         false => Card::new("·").hue(Hue::Gray),
     });
     let numbers: Vec<String> = pieces.iter().map(|piece| piece.to_string()).collect();
@@ -175,7 +205,7 @@ fn tracker_summary(tracker: &Tracker) -> NodeSummary {
     NodeSummary::new(msg!("tracker"), Body::Monitor, Hue::Violet).cell(msg!("peers"), tracker.peers.len())
 }
 
-fn peer_summary(peer: &Peer, knobs: &Knobs) -> NodeSummary {
+fn peer_summary(peer: &Peer, display: &DisplayState, knobs: &Knobs) -> NodeSummary {
     let role = match (peer.file.pieces == knobs.all_pieces(), peer.is_free_rider) {
         (_, true) => msg!("free rider"),
         (true, _) => msg!("seeding"),
@@ -183,11 +213,11 @@ fn peer_summary(peer: &Peer, knobs: &Knobs) -> NodeSummary {
         _ if peer.neighbors.is_empty() => msg!("alone"),
         _ => msg!("downloading"),
     };
-    let is_origin = peer.is_origin.0;
+    let is_origin = display.is_origin;
     NodeSummary::new(role, if is_origin { Body::Server } else { Body::Laptop }, source_hue(is_origin))
         .mood(if role == "alone" { Mood::Worried } else { Mood::Fine })
-        .cells([pieces_cell(peer, knobs)])
-        .cell(msg!("uploaded"), peer.stats.0.uploads)
+        .cells([pieces_cell(peer, display, knobs)])
+        .cell(msg!("uploaded"), display.uploads)
 }
 
 /// Returns the pieces that are on their way to `peer`, each with its sender.
@@ -241,9 +271,10 @@ fn watched<'a>(global: &Global<'a>) -> Option<(NodeId, &'a Peer, bool)> {
 }
 
 /// Returns `true` if `to` has received a piece from `from`, or is receiving one.
-fn has_supplied(from: NodeId, to: &Peer) -> bool {
-    let download = to.neighbors.get(&from).and_then(|neighbor| neighbor.download);
-    to.stats.0.suppliers.contains(&from) || download.is_some_and(Download::has_begun)
+fn has_supplied(from: NodeId, to: NodeId, global: &Global<'_>) -> bool {
+    let BitTorrent::Peer(peer) = (global.node)(to).0 else { return false };
+    let download = peer.neighbors.get(&from).and_then(|neighbor| neighbor.download);
+    global.display(to).suppliers.contains(&from) || download.is_some_and(Download::has_begun)
 }
 
 fn key_entry(text: &str, hue: Hue) -> Card {
@@ -273,12 +304,12 @@ fn trades(peers: &[Member<'_>], global: &Global<'_>) -> Network {
         (node, Card::new(label).hue(if node == center { GIVEN_HUE } else { PEER_HUE }))
     };
     let mut links = vec![];
-    for (index, &(node, peer, _)) in (0..).zip(peers).skip(1) {
-        let is_given = has_supplied(center, peer);
+    for (index, &(node, ..)) in (0..).zip(peers).skip(1) {
+        let is_given = has_supplied(center, node, global);
         if center_peer.neighbors.contains_key(&node) {
             links.push(([0, index], is_given.then_some(GIVEN_HUE)));
         }
-        if has_supplied(node, center_peer) {
+        if has_supplied(node, center, global) {
             links.push(([index, 0], Some(if is_given { REPAID_HUE } else { FREE_HUE })));
         }
     }
@@ -298,7 +329,7 @@ fn trades(peers: &[Member<'_>], global: &Global<'_>) -> Network {
 
 /// Returns a breadth-first spanning tree of the connections, each highlighted once it has carried a piece away
 /// from the root. Drawing every connection would bury the nodes.
-fn spanning_tree(members: &[Member<'_>]) -> Vec<Link> {
+fn spanning_tree(members: &[Member<'_>], global: &Global<'_>) -> Vec<Link> {
     let (mut order, mut links) = (vec![0], vec![]);
     let mut visited = 0;
     while let Some(&from) = order.get(visited).filter(|_| !members.is_empty()) {
@@ -307,7 +338,7 @@ fn spanning_tree(members: &[Member<'_>]) -> Vec<Link> {
             let Ok(to) = members.binary_search_by_key(neighbor, |member| member.0) else { continue };
             if !order.contains(&to) {
                 order.push(to);
-                let hue = has_supplied(node, members[to].1).then(|| source_hue(node == SEED));
+                let hue = has_supplied(node, *neighbor, global).then(|| source_hue(node == SEED));
                 links.push(([from as u16, to as u16], hue));
             }
         }
@@ -337,14 +368,14 @@ fn overview(members: &[Member<'_>], global: &Global<'_>) -> Network {
         let is_solid = node == SEED || (!is_named && progress(peer, knobs) == 100);
         (node, Card::new(label).hue(source_hue(node == SEED)).solid(is_solid))
     };
-    let mut links = spanning_tree(members);
+    let mut links = spanning_tree(members, global);
     if is_named {
         for link in &mut links {
             link.1 = None;
         }
-        for (to, &(_, peer, _)) in (0..).zip(members) {
+        for (to, &(id, peer, _)) in (0..).zip(members) {
             let current: Vec<NodeId> = arriving(peer, global).map(|(from, _)| from).collect();
-            let latest = peer.stats.0.last_supplier.filter(|_| current.is_empty());
+            let latest = global.display(id).last_supplier.filter(|_| current.is_empty());
             for node in current.into_iter().chain(latest).filter(|it| peer.neighbors.contains_key(it)) {
                 let Ok(from) = members.binary_search_by_key(&node, |member| member.0) else { continue };
                 links.push(([from as u16, to], Some(source_hue(node == SEED))));

@@ -191,7 +191,6 @@ impl Peer {
         let Some(Download { piece, stage: Stage::Buffered(contents) }) = neighbor.download else { return };
         neighbor.download = None;
         if cx.params().verify_hashes && !contents.matches_hash(piece) {
-            self.stats.0.rejections += 1;
             self.banned.insert(from);
             self.disconnect(from, cx);
             self.fill_slots(cx);
@@ -200,9 +199,6 @@ impl Peer {
         }
         neighbor.credit += CREDIT_PER_PIECE;
         self.file.write(piece, contents, from);
-        self.stats.0.last_stored = cx.monotonic_time();
-        self.stats.0.last_supplier = Some(from);
-        self.stats.0.suppliers.insert(from);
         for &node in self.neighbors.keys() {
             cx.send(node, Msg::Have(piece));
         }

@@ -8,7 +8,6 @@ use super::{
     ANNOUNCE, Bitfield, CONFIGURE, CONNECT, Ctx, File, IGNORE, Msg, NOTE, Op, Piece, SEED, STAY, TRACKER,
     Timer,
 };
-use crate::display_only::DisplayOnly;
 
 /// The number of rounds between keep-alives, and between moves of the optimistic unchoke (§3.3).
 const LONG_ROUND: u32 = 3;
@@ -32,20 +31,6 @@ pub(super) struct Neighbor {
     pub silent_rounds: u8,
 }
 
-/// Totals since the peer booted.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Stats {
-    pub uploads: u32,
-    /// The number of pieces that failed the hash check.
-    pub rejections: u32,
-    /// The local time at which the latest piece was stored.
-    pub last_stored: Time,
-    /// The neighbor that supplied the latest piece.
-    pub last_supplier: Option<NodeId>,
-    /// The neighbors that have supplied a piece.
-    pub suppliers: SortedSet<NodeId>,
-}
-
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Peer {
     pub(super) file: File,
@@ -61,11 +46,6 @@ pub struct Peer {
     /// The local time until which the downlink is taken.
     pub(super) downlink_busy_until: Time,
     pub(super) round: u32,
-    /// Whether this is the seed that published the file.
-    #[serde(skip)]
-    pub(super) is_origin: DisplayOnly<bool>,
-    #[serde(skip)]
-    pub(super) stats: DisplayOnly<Stats>,
 }
 
 impl Peer {
@@ -82,8 +62,6 @@ impl Peer {
             uplink: Uplink::default(),
             downlink_busy_until: cx.monotonic_time(),
             round: 0,
-            is_origin: DisplayOnly(cx.me() == SEED),
-            stats: DisplayOnly::default(),
         };
         cx.set_timer(Timer::Rechoke, knobs.choke_interval);
         peer.announce(cx);

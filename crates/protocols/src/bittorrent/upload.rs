@@ -131,7 +131,6 @@ impl Peer {
         let Some((to, piece)) = self.uplink.current.take() else { return };
         let contents = self.file.read(piece).expect("requests are accepted only for stored pieces");
         cx.send_because(UPLOAD, to, Msg::Piece(piece, contents));
-        self.stats.0.uploads += 1;
         self.start_upload(cx);
     }
 }

@@ -78,15 +78,6 @@ pub struct CacheAside {
     pub value: Option<Symbol>,
     /// The number of invalidations the cache has received.
     pub deletes: u64,
-    /// The last two leases that the cache granted, oldest first.
-    #[serde(skip)]
-    pub granted: DisplayOnly<[Option<u64>; 2]>,
-    /// The number of sets that the cache has rejected.
-    #[serde(skip)]
-    pub rejected: DisplayOnly<u64>,
-    /// Whether an invalidation overtook the last set that the cache accepted.
-    #[serde(skip)]
-    pub is_late: DisplayOnly<bool>,
 }
 
 type Ctx<'a> = Cx<'a, CacheAside>;
@@ -95,31 +86,15 @@ impl CacheAside {
     /// Caches `value` unless its lease has been revoked.
     fn on_set(&mut self, lease: u64, value: Symbol, cx: &mut Ctx<'_>) {
         if cx.params().leases && lease != self.deletes {
-            self.rejected.0 += 1;
             return cx.because(LEASE);
         }
-        self.is_late.0 = lease != self.deletes;
         self.value = Some(value);
         cx.because(SET);
     }
 
     /// Reports a miss to `reader` and grants it a lease.
-    fn on_miss(&mut self, reader: NodeId, id: OpId, cx: &mut Ctx<'_>) {
-        let (lease, [_, latest]) = (self.deletes, self.granted.0);
-        if latest != Some(lease) {
-            self.granted.0 = [latest, Some(lease)];
-        }
-        cx.send_because(MISS, reader, Msg::Miss(id, lease, DisplayOnly(cx.params().leases)));
-    }
-
-    /// Returns the cell that shows the cache's recent leases, with the revoked ones struck out.
-    fn lease_cell(&self) -> Cell {
-        let card =
-            |lease: u64| Card::new(format!("#{lease}")).hue(Hue::Violet).struck_out(lease != self.deletes);
-        match self.granted.0 {
-            [None, None] => Cell::new("lease", tr!("none")),
-            granted => Cell::row("lease", granted.into_iter().flatten().map(card)),
-        }
+    fn on_miss(&self, reader: NodeId, id: OpId, cx: &mut Ctx<'_>) {
+        cx.send_because(MISS, reader, Msg::Miss(id, self.deletes, DisplayOnly(cx.params().leases)));
     }
 
     /// Completes a read with `value`.
@@ -237,8 +212,30 @@ impl Protocol for CacheAside {
     }
 }
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The last two leases that the cache granted, oldest first.
+    granted: [Option<u64>; 2],
+    /// The number of sets that the cache has rejected.
+    rejected: u64,
+    /// Whether an invalidation overtook the last set that the cache accepted.
+    is_late: bool,
+}
+
 impl ProtocolDisplay for CacheAside {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        let [_, latest] = display.granted;
+        match (step.rule, step.trigger) {
+            (Some(MISS), _) if latest != Some(self.deletes) => display.granted = [latest, Some(self.deletes)],
+            (Some(LEASE), _) => display.rejected += 1,
+            (Some(SET), Trigger::Message(_, Msg::Set(lease, ..))) => display.is_late = *lease != self.deletes,
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
         let (body, hue) = match self.role {
             "cache" => (Body::Cache, Hue::Violet),
             "database" => (Body::Database, Hue::Teal),
@@ -247,7 +244,7 @@ impl ProtocolDisplay for CacheAside {
         let value = self.value.as_deref().map_or_else(|| Card::new(tr!("empty")).hue(Hue::Gray), Card::value);
         NodeSummary::new(self.role, body, hue)
             .cells([Cell::row("value", [value])])
-            .cells((self.role == "cache" && knobs.leases).then(|| self.lease_cell()))
+            .cells((self.role == "cache" && knobs.leases).then(|| lease_cell(self, display)))
     }
 
     fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
@@ -296,13 +293,24 @@ impl ProtocolDisplay for CacheAside {
     fn observables(global: &GlobalState<'_, CacheAside>) -> Vec<Observable> {
         let [cache, database] =
             ["cache", "database"].map(|role| (global.node)(global.cast.node_with_role(role)).0);
+        let display = global.display(global.cast.node_with_role("cache"));
         vec![
             Observable::new("cache.value", cache.value.as_deref().unwrap_or("empty")),
-            Observable::new("cache.rejected", cache.rejected.0),
-            Observable::new("cache.late-set", u8::from(cache.is_late.0)),
+            Observable::new("cache.rejected", display.rejected),
+            Observable::new("cache.late-set", u8::from(display.is_late)),
             Observable::new("cache.leases", u8::from(global.params.leases)),
             Observable::new("database.value", database.value.as_deref().unwrap_or("empty")),
         ]
+    }
+}
+
+/// Returns the cell that shows the cache's recent leases, with the revoked ones struck out.
+fn lease_cell(cache: &CacheAside, display: &DisplayState) -> Cell {
+    let card =
+        |lease: u64| Card::new(format!("#{lease}")).hue(Hue::Violet).struck_out(lease != cache.deletes);
+    match display.granted {
+        [None, None] => Cell::new("lease", tr!("none")),
+        granted => Cell::row("lease", granted.into_iter().flatten().map(card)),
     }
 }
 

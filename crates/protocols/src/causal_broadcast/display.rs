@@ -8,7 +8,9 @@ use super::{CausalBroadcast, Knobs, Msg, VectorClock};
 const MAX_DISPLAYED: usize = 3;
 
 impl ProtocolDisplay for CausalBroadcast {
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         // Keep the full text so that a lesson can relabel "lunch yes" as "yes".
         let row = |label, texts: Vec<&str>, is_solid| {
             let cards = texts.iter().map(|text| Card::new(text).detail(text).solid(is_solid)).collect();

@@ -7,7 +7,9 @@ use crate::recent_history;
 use crate::register::last_result_cell;
 
 impl ProtocolDisplay for Node {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         match self {
             Node::Master(Master { chain }) => {
                 NodeSummary::new("master", Body::Monitor, Hue::Gray).cell("chain", cast.format_names(chain))

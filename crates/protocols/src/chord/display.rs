@@ -17,9 +17,11 @@ const MAX_NODES_WITH_LABELS: usize = 6;
 const MAX_MARKED_KEYS: usize = 2;
 
 impl ProtocolDisplay for Chord {
+    type DisplayState = ();
+
     const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Ring);
 
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         let Some(successor) = self.successor() else {
             let role = if self.join_attempts > 0 { msg!("joining") } else { msg!("outside") };
             return NodeSummary::new(role, Body::Laptop, Hue::Gray);

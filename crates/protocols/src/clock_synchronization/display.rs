@@ -2,10 +2,29 @@
 
 use faultline_model::{Bar, Lane, Lanes, format, prelude::*};
 
-use super::{ClockSynchronization, CorrectionMode, Event, HybridTimestamp, Knobs, Msg, Sample};
+use super::machine::stopwatch_time;
+use super::{ClockSynchronization, CorrectionMode, Event, HybridTimestamp, Knobs, Msg, STOP, Sample};
+
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The clock reading at which the stopwatch was last stopped.
+    stopped: Time,
+    /// On the time server, the T2 of each machine's latest request.
+    arrivals: SortedMap<NodeId, Time>,
+}
 
 impl ProtocolDisplay for ClockSynchronization {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        if let Trigger::Message(from, Msg::Request { .. }) = *step.trigger {
+            display.arrivals.insert(from, step.cx.time_of_day());
+        } else if step.rule == Some(STOP) {
+            display.stopped = stopwatch_time(step.cx);
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
         let (role, body, hue) = match self.sample {
             _ if self.is_server => ("server", Body::Clock, Hue::Amber),
             Some(_) => ("synced", Body::Server, Hue::Green),
@@ -16,7 +35,7 @@ impl ProtocolDisplay for ClockSynchronization {
         let reading = if knobs.monotonic_stopwatch { format_offset } else { format::time_of_day };
         cells.extend(self.started.map(|started| Cell::new(msg!("started"), reading(started.0 as i64))));
         if let Some(elapsed) = self.elapsed {
-            let stopped = self.stopped.0.0 as i64;
+            let stopped = display.stopped.0 as i64;
             cells.extend([
                 Cell::new("elapsed", format_offset(elapsed.0)),
                 Cell::new(msg!("started"), reading(stopped - elapsed.0)),
@@ -112,7 +131,7 @@ fn exchange_lanes(global: &GlobalState<'_, ClockSynchronization>) -> Option<Lane
     let sent = client.pending_t1.or(sample.map(|sample| sample.started)).map(|t1| true_time(id, t1));
     let (mut actual, mut assumed, mut error, mut bound) = (vec![], vec![], vec![], vec![]);
     if let Some(sent) = sent {
-        let t2 = (global.node)(server).0.arrivals.0.get(&id);
+        let t2 = global.display(server).arrivals.get(&id);
         let arrived = t2.map(|&t2| true_time(server, t2)).filter(|&arrived| arrived >= sent);
         let finished = sample.map(|sample| true_time(id, sample.finished));
         actual = trips(sent, arrived, finished);

@@ -102,7 +102,6 @@ impl ClockSynchronization {
 
     pub(super) fn on_time_request(&mut self, from: NodeId, t1: Time, cx: &mut Ctx<'_>) {
         let t2 = cx.time_of_day();
-        self.arrivals.0.insert(from, t2);
         if !self.is_server {
             cx.because(NOT_A_SERVER);
         } else if cx.params().service_time == Duration::ZERO {

@@ -7,7 +7,6 @@ use super::{
     ADVANCE_PHYSICAL, ClockSynchronization, CorrectionMode, Ctx, HybridTimestamp, IGNORE_TIMESTAMP,
     LOGICAL_PART, MERGE_ON_RECEIVE, Msg, NO_LOGICAL_PART, Op, START, STOP, Timer, Timestamps,
 };
-use crate::display_only::DisplayOnly;
 
 /// A timestamped event and its immediate causal predecessors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -86,7 +85,6 @@ impl ClockSynchronization {
                 cx.because(STOP);
                 let elapsed = stopwatch_time(cx).0 as i64 - started.0 as i64;
                 self.elapsed = Some(Offset(elapsed));
-                self.stopped = DisplayOnly(stopwatch_time(cx));
                 return Some(format!("elapsed {}", format::signed(elapsed, format::short_millis)).into());
             }
         }
@@ -94,6 +92,6 @@ impl ClockSynchronization {
     }
 }
 
-fn stopwatch_time(cx: &mut Ctx<'_>) -> Time {
+pub(super) fn stopwatch_time(cx: &Ctx<'_>) -> Time {
     if cx.params().monotonic_stopwatch { cx.monotonic_time() } else { cx.time_of_day() }
 }

@@ -29,7 +29,6 @@ pub use self::exchange::Sample;
 pub use self::hybrid_clock::{HybridTimestamp, Timestamps};
 pub use self::machine::Event;
 pub use self::properties::Ghost;
-use crate::display_only::DisplayOnly;
 
 rules! {
     REQUEST = "request", "records T1 and sends a request to the time server", "RFC 5905 §8";
@@ -163,12 +162,6 @@ pub struct ClockSynchronization {
     /// Whether a slewing machine has restarted, in which case a slew from before the crash may be ongoing.
     #[serde(skip)]
     pub restarted: bool,
-    /// The clock reading at which the stopwatch was last stopped.
-    #[serde(skip)]
-    pub stopped: DisplayOnly<Time>,
-    /// On the time server, the T2 of each machine's latest request.
-    #[serde(skip)]
-    pub arrivals: DisplayOnly<SortedMap<NodeId, Time>>,
 }
 
 type Ctx<'a> = Cx<'a, ClockSynchronization>;

@@ -7,9 +7,9 @@ use faultline_model::prelude::*;
 use faultline_model::{Ring, RingArrow, RingKey, RingMember, Table, TableRow, sort_by_key};
 
 use super::client::HOT_KEY;
-use super::placement::{Placement, Status};
+use super::placement::{Placement, Status, View};
 use super::properties::{merged_view, missing_key_count, servers};
-use super::{ConsistentHashing, Global, KeySet, Knobs, Msg, Partitioning, Server};
+use super::{CHANGE_RING, ConsistentHashing, Global, KeySet, Knobs, Msg, Op, Partitioning, Server};
 
 const HUES: [Hue; 7] = [Hue::Blue, Hue::Teal, Hue::Amber, Hue::Violet, Hue::Pink, Hue::Green, Hue::Slate];
 /// The most keys that can be told apart on the ring. With more, bars show each server's share.
@@ -19,17 +19,50 @@ const MAX_LABELED_RING: u64 = 100;
 const MAX_BARS: usize = 6;
 const MAX_COLUMNS: u64 = 5;
 
+/// A membership change that a server has issued.
+#[derive(Clone, Debug)]
+struct IssuedChange {
+    /// The server that joined, moved or left.
+    server: NodeId,
+    /// The issuer's view just before the change.
+    before: View,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The number of reads received since the last restart.
+    reads: u64,
+    last_change: Option<IssuedChange>,
+    /// The server's view after its previous step.
+    view: View,
+}
+
 impl ProtocolDisplay for ConsistentHashing {
+    type DisplayState = DisplayState;
+
     const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Ring);
 
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        let Self::Server(server) = self else { return };
+        let before = std::mem::replace(&mut display.view, server.view.clone());
+        match (step.rule, step.trigger) {
+            (_, Trigger::Message(_, Msg::Get { keys, .. })) => display.reads += keys.len() as u64,
+            (Some(CHANGE_RING), Trigger::Request(op)) => {
+                let removed = if let Op::Remove(name) = op { step.cx.cast().find(name) } else { None };
+                display.last_change = Some(IssuedChange { server: removed.unwrap_or(server.id), before });
+            }
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             ConsistentHashing::Server(server) => {
                 let role = if server.is_member { "server" } else { "spare" };
                 NodeSummary::new(role, Body::Server, hue(server.id))
                     .mood(if server.unacknowledged.is_empty() { Mood::Fine } else { Mood::Busy })
                     .cell("keys", server.keys.len())
-                    .cell_if(knobs.clients > 0, "reads", server.reads.0)
+                    .cell_if(knobs.clients > 0, "reads", display.reads)
             }
             ConsistentHashing::Client(client) => {
                 NodeSummary::new("client", Body::Laptop, Hue::Slate).cell("misses", client.misses)
@@ -110,15 +143,19 @@ impl ProtocolDisplay for ConsistentHashing {
             loads.min_by_key(|&(_, load)| Reverse(load)).unwrap_or_default()
         };
         let (fullest, most_keys) = busiest(&|server| rebalancing.shown_count(server));
-        let (hottest, most_reads) = busiest(&|server| server.reads.0);
-        let reads = servers(global).map(|(_, server, _)| server.reads.0).sum();
+        let (hottest, most_reads) = busiest(&|server| global.display(server.id).reads);
+        let reads = global.displays().map(|display| display.reads).sum();
         let is_handing_off =
             servers(global).any(|(id, server, is_up)| is_up && server.keys != *current.keys_of(id));
         // A server that is off the ring reports the position where it would join.
-        let position = |(id, ..): (NodeId, &Server, bool)| {
+        let per_server = |(id, ..): (NodeId, &Server, bool)| {
             let token = current.tokens[id.index()].first().copied();
             let position = token.unwrap_or_else(|| global.params.tokens(id, Status::Joined)[0]);
-            Observable::new(format!("server{}.position", id.index() + 1), position)
+            let name = |quantity| format!("server{}.{quantity}", id.index() + 1);
+            [
+                Observable::new(name("position"), position),
+                Observable::new(name("reads"), global.display(id).reads),
+            ]
         };
         let mut observables = vec![
             Observable::new("ring.servers", current.members.len()),
@@ -135,7 +172,7 @@ impl ProtocolDisplay for ConsistentHashing {
             Observable::new("busiest.percent", percent(most_reads, reads)),
             Observable::new("reads.total", reads),
         ];
-        observables.extend(servers(global).take(HUES.len()).map(position));
+        observables.extend(servers(global).take(HUES.len()).flat_map(per_server));
         observables
     }
 }
@@ -171,7 +208,7 @@ struct Rebalancing {
 impl Rebalancing {
     fn new(global: &Global<'_>) -> Rebalancing {
         let placement = |view| Placement::of(view, global.params, global.cast);
-        let changes = servers(global).filter_map(|(_, server, _)| server.last_change.0.as_ref());
+        let changes = global.displays().filter_map(|display| display.last_change.as_ref());
         let latest = changes.max_by_key(|change| change.before.change_count());
 
         let view = merged_view(global);
@@ -248,7 +285,7 @@ fn ring(global: &Global<'_>) -> Ring {
     let bars = if has_arrows {
         vec![]
     } else if has_hot_key || (has_reads && knobs.batch > 1) {
-        bars(global, &rebalancing, |server| server.reads.0, |reads, _| read_count(reads))
+        bars(global, &rebalancing, |server| global.display(server.id).reads, |reads, _| read_count(reads))
     } else if is_dense {
         let share = |keys, total| format!("{}%", percent(keys, total));
         bars(global, &rebalancing, |server| rebalancing.shown_count(server), share)
@@ -262,7 +299,7 @@ fn ring(global: &Global<'_>) -> Ring {
         let label = if has_left {
             tr!("has left").to_owned()
         } else if has_arrows {
-            read_count(server.reads.0)
+            read_count(global.display(server.id).reads)
         } else if bars.is_empty() {
             key_count(count)
         } else if has_hot_key && server.keys.contains(HOT_KEY) {

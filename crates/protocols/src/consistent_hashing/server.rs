@@ -13,21 +13,11 @@ use super::{
     CHANGE_RING, CHECK_OFFER, Ctx, DISTINCT_SERVERS, KeySet, MERGE_RING, Msg, Op, REFUSE_CHANGE, RETRY,
     SAME_RING, SERVE, STORE, TRANSFER, Timer, View, WAIT_FOR_ACK,
 };
-use crate::display_only::DisplayOnly;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Disk {
     pub view: View,
     pub keys: KeySet,
-}
-
-/// A membership change that a server has issued.
-#[derive(Clone, Debug)]
-pub(super) struct IssuedChange {
-    /// The server that joined, moved or left.
-    pub server: NodeId,
-    /// The issuer's view just before the change.
-    pub before: View,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -48,10 +38,6 @@ pub struct Server {
     announced: View,
     /// The peers that haven't replied to that announcement.
     pub uninformed: SortedSet<NodeId>,
-    /// The number of reads received since the last restart.
-    pub reads: DisplayOnly<u64>,
-    #[serde(skip)]
-    pub(super) last_change: DisplayOnly<Option<IssuedChange>>,
 }
 
 impl Server {
@@ -67,8 +53,6 @@ impl Server {
             transferring: SortedMap::new(),
             announced: View::default(),
             uninformed: SortedSet::new(),
-            reads: DisplayOnly(0),
-            last_change: DisplayOnly(None),
         };
         if may_have_missed_changes {
             server.announce(cx);
@@ -97,7 +81,6 @@ impl Server {
             cx.because(REFUSE_CHANGE);
             return cx.reply(id, Response::Refused);
         };
-        self.last_change.0 = Some(IssuedChange { server, before: self.view.clone() });
         self.view.set(server, status);
         self.persist(cx);
         self.announce(cx);
@@ -124,7 +107,6 @@ impl Server {
             Msg::Transfer { view, keys, rest } => self.on_offer(from, &view, &keys, &rest, cx),
             Msg::Ack { view, stored, missing } => self.on_ack(from, &view, &stored, &missing, cx),
             Msg::Get { op, keys } => {
-                self.reads.0 += keys.len() as u64;
                 let has_all = keys.iter().all(|&key| self.keys.contains(key));
                 let reply =
                     if has_all { Msg::Found { op } } else { Msg::Miss { op, view: self.view.clone() } };

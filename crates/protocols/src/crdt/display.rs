@@ -1,5 +1,7 @@
 //! Node summaries, message labels, the verdict, observables and the graph of the latest merge.
 
+use std::rc::Rc;
+
 use faultline_model::prelude::*;
 use faultline_model::{Graph, GraphEdge, Vertex};
 
@@ -7,8 +9,24 @@ use super::data::SHARED;
 use super::properties::{check_no_lost_adds, check_no_lost_updates, completed_ops};
 use super::{Counter, Crdt, Data, Knobs, Msg, Op, Replication, WordId};
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    last_merge: Option<Rc<Merge>>,
+    /// The replica's data after its previous step.
+    data: Data,
+}
+
 impl ProtocolDisplay for Crdt {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        let local = std::mem::replace(&mut display.data, self.data.clone());
+        if let Trigger::Message(_, Msg::State(_, remote)) = step.trigger {
+            display.last_merge = Some(Rc::new(Merge { at: step.now, local, remote: remote.clone() }));
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, _: &DisplayState) -> NodeSummary {
         let role = if self.unacked.is_empty() { "replica" } else { "unsynced" };
         NodeSummary::new(role, Body::Phone, Hue::Blue)
             .cells(self.data.cells(knobs.replication == Replication::State))
@@ -183,16 +201,16 @@ impl Data {
 
 /// The inputs of a merge.
 #[derive(Debug)]
-pub(super) struct Merge {
+struct Merge {
     /// The merging replica's local time.
-    pub(super) at: Time,
-    pub(super) local: Data,
-    pub(super) remote: Data,
+    at: Time,
+    local: Data,
+    remote: Data,
 }
 
 /// Draws the latest merge at any replica: the two states that went in, and the one that came out.
 fn merge_graph(global: &GlobalState<'_, Crdt>) -> Graph {
-    let merges = global.nodes().filter_map(|(id, replica, _)| Some((id, replica.last_merge.0.as_ref()?)));
+    let merges = global.nodes().filter_map(|(id, ..)| Some((id, global.display(id).last_merge.as_ref()?)));
     let latest = merges.max_by_key(|(_, merge)| merge.at);
     let (title, [local, remote, merged]) = match latest {
         Some((id, merge)) => {

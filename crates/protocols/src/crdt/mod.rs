@@ -14,13 +14,9 @@ mod display;
 mod properties;
 mod replica;
 
-use std::rc::Rc;
-
 use faultline_model::prelude::*;
 
 pub use self::data::{Counter, Data, Item, Sequence, Tag, WordId};
-use self::display::Merge;
-use crate::display_only::DisplayOnly;
 
 rules! {
     UPDATE = "update", "applies the update locally and sends it to the other replicas",
@@ -108,8 +104,6 @@ pub struct Crdt {
     pub update_count: u64,
     /// The peers that haven't acknowledged the latest update.
     pub unacked: SortedSet<NodeId>,
-    #[serde(skip)]
-    last_merge: DisplayOnly<Option<Rc<Merge>>>,
 }
 
 type Ctx<'a> = Cx<'a, Crdt>;
@@ -151,7 +145,7 @@ impl Protocol for Crdt {
         // An acknowledgment promises that the state is on disk.
         cx.flush();
         match msg {
-            Msg::State(update_count, remote) => self.on_state(from, update_count, remote, cx),
+            Msg::State(update_count, remote) => self.on_state(from, update_count, &remote, cx),
             Msg::Ack(update_count) => self.on_ack(from, update_count, cx),
             Msg::Operation(op) => self.on_operation(from, &op, cx),
         }

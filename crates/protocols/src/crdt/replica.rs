@@ -1,10 +1,7 @@
 //! A replica, which applies updates locally and propagates them to its peers.
 
-use std::rc::Rc;
-
 use faultline_model::prelude::*;
 
-use super::display::Merge;
 use super::{
     ACK, APPLY_OPERATION, Crdt, Ctx, Data, MERGE, Msg, NO_CHANGE, Op, REFUSE, RESEND, Replication, Timer,
     UPDATE,
@@ -12,7 +9,7 @@ use super::{
 
 impl Crdt {
     pub(super) fn recover(update_count: u64, data: Data, cx: &mut Ctx<'_>) -> Crdt {
-        let replica = Crdt { data, update_count, unacked: cx.peers().collect(), ..Crdt::default() };
+        let replica = Crdt { data, update_count, unacked: cx.peers().collect() };
         replica.send_state(cx);
         replica
     }
@@ -38,11 +35,10 @@ impl Crdt {
         cx.because(UPDATE);
     }
 
-    pub(super) fn on_state(&mut self, from: NodeId, update_count: u64, remote: Data, cx: &mut Ctx<'_>) {
+    pub(super) fn on_state(&mut self, from: NodeId, update_count: u64, remote: &Data, cx: &mut Ctx<'_>) {
         let before = self.data.clone();
-        self.data.merge(&remote);
+        self.data.merge(remote);
         let changed = self.data != before;
-        self.last_merge.0 = Some(Rc::new(Merge { at: cx.monotonic_time(), local: before, remote }));
         if changed {
             self.persist(cx);
         }

@@ -8,7 +8,9 @@ use super::{
 };
 
 impl ProtocolDisplay for DynamoVersions {
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         let versions = match self {
             DynamoVersions::Replica(replica) => &replica.versions,
             DynamoVersions::Client(Client { context, pending, .. }) => {

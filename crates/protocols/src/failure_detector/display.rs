@@ -2,11 +2,21 @@
 
 use faultline_model::{format, prelude::*};
 
-use super::timeline::{self, MAX_DISPLAYED_PEERS, current_silence, effective_timeout, find_monitor};
+use super::timeline::{
+    self, MAX_DISPLAYED_PEERS, Silences, current_silence, effective_timeout, find_monitor,
+};
 use super::{FailureDetector, Knobs, Msg, PeerState};
 
 impl ProtocolDisplay for FailureDetector {
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = Silences;
+
+    fn update_display(&self, display: &mut Silences, step: &Transition<'_, Self>) {
+        if let Self::Monitor(monitor) = self {
+            display.update(monitor, step);
+        }
+    }
+
+    fn summary(&self, _: &Knobs, cast: &Cast, _: &Silences) -> NodeSummary {
         let monitor = match self {
             FailureDetector::Monitor(monitor) => monitor,
             FailureDetector::Peer(peer) => {

@@ -7,7 +7,6 @@ use faultline_model::{Annotation, RuleId, prelude::*};
 use super::phi::{mean_and_deviation, time_to_phi};
 use super::{
     CONFIGURE, Ctx, Knobs, Op, PHI_1, PHI_INCREASE, RECEIVE_HEARTBEAT, SUSPECT, TIMEOUT, TRUST_AGAIN, Timer,
-    timeline,
 };
 
 /// φ is tracked up to this value or the threshold, whichever is higher.
@@ -41,8 +40,6 @@ pub struct PeerState {
     /// Recent inter-arrival times, oldest first.
     #[serde(skip)]
     pub window: VecDeque<Duration>,
-    #[serde(skip)]
-    pub(super) silences: timeline::Silences,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -81,7 +78,6 @@ impl Monitor {
         let Some(state) = self.peers.get_mut(&from) else {
             return;
         };
-        timeline::record_silence(state, cx.monotonic_time());
         state.window.push_back(cx.monotonic_time().since(state.last_heartbeat));
         let excess = state.window.len().saturating_sub(capacity);
         state.window.drain(..excess);

@@ -6,16 +6,12 @@ use faultline_model::{Bar, Lane, Lanes, Suspicion, SuspicionCurve, format, prelu
 
 use super::phi::probability_later;
 use super::{FailureDetector, Monitor, PeerState};
-use crate::display_only::DisplayOnly;
 
 /// The maximum number of peers shown in the monitor's summary.
 pub(super) const MAX_DISPLAYED_PEERS: usize = 3;
 /// The figure starts over after this many heartbeat intervals.
 const INTERVALS_PER_PAGE: u64 = 20;
 const MAX_SILENCES: usize = 2 * INTERVALS_PER_PAGE as usize;
-
-/// A peer's most recent silences, oldest first.
-pub(super) type Silences = DisplayOnly<VecDeque<Silence>>;
 
 /// The time between two heartbeats, on the monitor's clock.
 #[derive(Clone, Copy, Debug)]
@@ -27,6 +23,25 @@ pub(super) struct Silence {
     end: Option<Time>,
 }
 
+/// Each peer's latest silences, oldest first. The last one is still going on.
+#[derive(Clone, Debug, Default)]
+pub struct Silences(SortedMap<NodeId, VecDeque<Silence>>);
+
+impl Silences {
+    pub(super) fn update(&mut self, monitor: &Monitor, step: &Transition<'_, FailureDetector>) {
+        for (&id, peer) in &monitor.peers {
+            let silences = self.0.entry(id).or_default();
+            if let Some(silence) = silences.pop_back()
+                && matches!(*step.trigger, Trigger::Message(from, _) if from == id)
+            {
+                silences.push_back(Silence { end: Some(step.now), ..silence });
+                silences.drain(..silences.len().saturating_sub(MAX_SILENCES));
+            }
+            silences.push_back(current_silence(peer));
+        }
+    }
+}
+
 /// Returns the length of silence after which the first of the two detectors suspects the peer.
 pub(super) fn effective_timeout(peer: &PeerState) -> Duration {
     peer.timeout.suspect_after.min(peer.accrual.suspect_after)
@@ -36,16 +51,6 @@ pub(super) fn current_silence(peer: &PeerState) -> Silence {
     let is_suspected = peer.timeout.suspects || peer.accrual.suspects;
     let start = peer.last_heartbeat;
     Silence { start, suspected: is_suspected.then(|| start + effective_timeout(peer)), end: None }
-}
-
-/// Records the silence that a heartbeat arriving at `now` ends.
-pub(super) fn record_silence(peer: &mut PeerState, now: Time) {
-    let silence = Silence { end: Some(now), ..current_silence(peer) };
-    let silences = &mut peer.silences.0;
-    if silences.len() == MAX_SILENCES {
-        silences.pop_front();
-    }
-    silences.push_back(silence);
 }
 
 pub(super) fn find_monitor<'a>(global: &GlobalState<'a, FailureDetector>) -> Option<(NodeId, &'a Monitor)> {
@@ -68,7 +73,7 @@ pub(super) fn lanes(global: &GlobalState<'_, FailureDetector>) -> Option<Lanes> 
 
     let lane = |(&node, peer): (&NodeId, &PeerState)| {
         let mut bars = vec![];
-        for silence in peer.silences.0.iter().copied().chain([current_silence(peer)]) {
+        for silence in &global.display(id).0[&node] {
             let (start, end) = (position(silence.start), silence.end.map(position));
             if end.is_some_and(|end| end <= page_start) {
                 continue;

@@ -275,9 +275,11 @@ impl Protocol for Peer {
 }
 
 impl ProtocolDisplay for Peer {
+    type DisplayState = ();
+
     const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Network);
 
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         let mood = if self.pending.is_empty() { Mood::Fine } else { Mood::Busy };
         let summary = NodeSummary::new(msg!("peer"), Body::Laptop, Hue::Blue).mood(mood);
         let Some(search) = &self.last_search else { return summary };

@@ -3,21 +3,73 @@
 use faultline_model::prelude::*;
 use faultline_model::{Graph, GraphEdge};
 
-use super::file_system::listing;
+use super::file_system::{PerDirectory, listing};
 use super::properties::check_atomic_rename;
 use super::{
-    Block, Directory, Frangipani, Global, Hold, Knobs, LockServer, Mode, Msg, Op, Petal, Record, Update,
-    WORKSTATION, Workstation,
+    Block, DISCARD, Directory, FREE_LOCKS, Frangipani, Global, Hold, Knobs, LockServer, Mode, Msg, Op, Petal,
+    Record, SKIP, Timer, Update, WORKSTATION, Workstation,
 };
 
 /// The number of records per log that Petal's card shows.
 const VISIBLE_RECORDS: usize = 2;
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The number of recoveries that have completed.
+    recoveries: u64,
+    /// The local time at which each workstation's lease was last renewed.
+    renewed_at: SortedMap<NodeId, Time>,
+    /// The result of a workstation's latest operation.
+    last_result: Option<Symbol>,
+    /// The number of blocks that recovery has rewritten.
+    replayed: u64,
+    /// The number of blocks that recovery has found up to date.
+    skipped: u64,
+    /// For each block, the version in the latest record that recovery handled, and whether it was skipped.
+    handled: PerDirectory<Option<(u64, bool)>>,
+    /// The block that recovery is working on, and its version in the log.
+    replaying: Option<(Directory, u64)>,
+}
+
+impl DisplayState {
+    fn follow(&mut self, workstation: &Workstation, is_skipped: bool) {
+        if let Some(access) = workstation.accesses.0.last() {
+            let seen = |directory| access.seen.iter().find(|it| it.directory == directory);
+            let read = |directory| seen(directory).expect("the block was locked").block.clone();
+            self.last_result = Some(access.record.op.evaluate(read).0);
+        }
+        let next = workstation.recovery.as_ref().and_then(|recovery| recovery.updates.as_ref()?.first());
+        let next = next.map(|update| (update.directory, update.block.version));
+        if let Some((directory, version)) = self.replaying.filter(|_| self.replaying != next) {
+            self.handled[directory] = Some((version, is_skipped));
+            self.skipped += u64::from(is_skipped);
+            self.replayed += u64::from(!is_skipped);
+        }
+        self.replaying = next;
+    }
+}
+
 impl ProtocolDisplay for Frangipani {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        match (self, step.rule) {
+            (Self::Workstation(_), Some(DISCARD)) => *display = DisplayState::default(),
+            (Self::Workstation(workstation), _) => display.follow(workstation, step.rule == Some(SKIP)),
+            (_, Some(FREE_LOCKS)) => display.recoveries += 1,
+            _ => {}
+        }
+        for timer in step.timers_set() {
+            if let Timer::Expiry(lease) = timer {
+                display.renewed_at.insert(lease.holder, step.now);
+            }
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             Self::Workstation(workstation) => workstation_summary(workstation, knobs),
-            Self::LockServer(server) => lock_server_summary(server, knobs, cast),
+            Self::LockServer(server) => lock_server_summary(server, display, knobs, cast),
             Self::Petal(petal) => petal_summary(petal, knobs, cast),
         }
     }
@@ -132,10 +184,10 @@ impl ProtocolDisplay for Frangipani {
                     add(&format!("{subject}.dirty"), dirty.count().to_string());
                     add(
                         &format!("{subject}.result"),
-                        workstation.last_result.0.as_deref().unwrap_or("none").to_owned(),
+                        global.display(id).last_result.as_deref().unwrap_or("none").to_owned(),
                     );
-                    replayed += workstation.replayed.0;
-                    skipped += workstation.skipped.0;
+                    replayed += global.display(id).replayed;
+                    skipped += global.display(id).skipped;
                 }
                 Frangipani::LockServer(server) => {
                     for directory in Directory::ALL {
@@ -144,7 +196,7 @@ impl ProtocolDisplay for Frangipani {
                         let names = if names.is_empty() { "none".to_owned() } else { names.join(",") };
                         add(&format!("holders.{directory}"), names);
                     }
-                    add("recovery.completed", server.recoveries.0.to_string());
+                    add("recovery.completed", global.display(id).recoveries.to_string());
                 }
                 Frangipani::Petal(petal) => {
                     for directory in Directory::ALL {
@@ -242,7 +294,12 @@ fn workstation_summary(workstation: &Workstation, knobs: &Knobs) -> NodeSummary 
         .cells(knobs.locks.then(|| held_locks_cell(workstation)))
 }
 
-fn lock_server_summary(server: &LockServer, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+fn lock_server_summary(
+    server: &LockServer,
+    display: &DisplayState,
+    knobs: &Knobs,
+    cast: &Cast,
+) -> NodeSummary {
     let is_expired = |lease| server.table.leases.iter().any(|entry| entry.lease == lease && entry.expired);
     let locks = Directory::ALL.map(|directory| {
         let holders = server.table.locks[directory].holders.iter();
@@ -255,7 +312,7 @@ fn lock_server_summary(server: &LockServer, knobs: &Knobs, cast: &Cast) -> NodeS
         };
         row_or_none(label, cards)
     });
-    let leases = server.renewed_at.0.iter().map(|(&holder, &since)| {
+    let leases = display.renewed_at.iter().map(|(&holder, &since)| {
         let label = format!("{}.lease", cast.name(holder));
         if server.table.leases.iter().any(|entry| entry.lease.holder == holder && !entry.expired) {
             Cell::time_left(&label, "", since, since + knobs.lease)
@@ -388,9 +445,8 @@ fn recovery(global: &Global<'_>, petal: &Petal) -> Option<Graph> {
             Some((record, update.block.version))
         });
         let Some((record, version)) = latest else { continue };
-        let is_skipped = global.live_nodes().find_map(|(_, node)| {
-            let Frangipani::Workstation(workstation) = node else { return None };
-            let (handled, is_skipped) = workstation.handled.0[directory]?;
+        let is_skipped = global.live_nodes().find_map(|(id, _)| {
+            let (handled, is_skipped) = global.display(id).handled[directory]?;
             (handled == version).then_some(is_skipped)
         });
         let card = match moved {

@@ -7,7 +7,6 @@ use super::{
     AWAIT_RECOVERY, Ctx, Directory, Durable, EXPIRE, FREE_LOCKS, GRANT, IGNORE, Msg, REJECT, RELEASED,
     RENEWED, REVOKE, Timer,
 };
-use crate::display_only::DisplayOnly;
 
 /// Identifies a lease. A workstation takes a new one, with a new log, each time it mounts the file system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -75,23 +74,15 @@ pub struct LockServer {
     pub table: LockTable,
     /// The requests for each lock, oldest first. Workstations repeat them, so they needn't be durable.
     pub waiting: PerDirectory<Vec<(Lease, Mode)>>,
-    /// The number of recoveries that have completed.
-    #[serde(skip)]
-    pub recoveries: DisplayOnly<u64>,
-    /// The local time at which each workstation's lease was last renewed.
-    #[serde(skip)]
-    pub renewed_at: DisplayOnly<SortedMap<NodeId, Time>>,
 }
 
 impl LockServer {
     /// Restarts every live lease in full, so that none can expire early.
     pub(super) fn boot(table: LockTable, cx: &mut Ctx<'_>) -> LockServer {
-        let mut renewed_at = SortedMap::default();
         for entry in table.leases.iter().filter(|entry| !entry.expired) {
-            renewed_at.insert(entry.lease.holder, cx.monotonic_time());
             cx.set_timer(Timer::Expiry(entry.lease), cx.params().lease);
         }
-        LockServer { table, renewed_at: DisplayOnly(renewed_at), ..LockServer::default() }
+        LockServer { table, ..LockServer::default() }
     }
 
     pub(super) fn on_message(&mut self, msg: Msg, cx: &mut Ctx<'_>) {
@@ -111,7 +102,6 @@ impl LockServer {
                 cx.send_because(REJECT, lease.holder, Msg::Expired(lease));
             }
             Msg::Renew(lease, sent_at) => {
-                self.renewed_at.0.insert(lease.holder, cx.monotonic_time());
                 cx.set_timer(Timer::Expiry(lease), cx.params().lease);
                 cx.send_because(RENEWED, lease.holder, Msg::Renewed(lease, sent_at));
                 self.assign_recoveries(Some(lease), cx);
@@ -265,7 +255,6 @@ impl LockServer {
         for directory in Directory::ALL {
             self.table.locks[directory].holders.retain(|(holder, _)| *holder != failed);
         }
-        self.recoveries.0 += 1;
         self.persist(cx);
         Directory::ALL.into_iter().for_each(|directory| self.serve(directory, cx));
         self.assign_recoveries(Some(daemon), cx);

@@ -88,17 +88,6 @@ pub struct Workstation {
     /// The operations that ran in the latest event, for the ghost state.
     #[serde(skip)]
     pub accesses: DisplayOnly<Vec<Access>>,
-    #[serde(skip)]
-    pub last_result: DisplayOnly<Option<Symbol>>,
-    /// The number of blocks that recovery has rewritten.
-    #[serde(skip)]
-    pub replayed: DisplayOnly<u64>,
-    /// The number of blocks that recovery has found up to date.
-    #[serde(skip)]
-    pub skipped: DisplayOnly<u64>,
-    /// For each block, the version in the latest record that recovery handled, and whether it was skipped.
-    #[serde(skip)]
-    pub handled: DisplayOnly<PerDirectory<Option<(u64, bool)>>>,
 }
 
 fn send_to_lock_server(rule: RuleId, msg: Msg, cx: &mut Ctx<'_>) {
@@ -137,10 +126,6 @@ impl Workstation {
             calls: 0,
             pending: None,
             accesses: DisplayOnly::default(),
-            last_result: DisplayOnly::default(),
-            replayed: DisplayOnly::default(),
-            skipped: DisplayOnly::default(),
-            handled: DisplayOnly::default(),
         };
         cx.persist(Durable::Workstation(number));
         workstation.renew(cx);
@@ -380,9 +365,8 @@ impl Workstation {
         self.apply(&record, cx);
         self.accesses.0.push(Access { seen, record });
         if let Some(id) = id {
-            cx.reply(id, Response::Done(result.clone()));
+            cx.reply(id, Response::Done(result));
         }
-        self.last_result.0 = Some(result);
         cx.because(RUN);
         true
     }
@@ -477,11 +461,8 @@ impl Workstation {
             _ if updates.is_empty() => {}
             Msg::Block(_, on_disk) if updates[0].block.version > on_disk.block.version => *is_newer = true,
             _ => {
-                let Update { directory, block } = updates.remove(0);
+                updates.remove(0);
                 (is_skipped, *is_newer) = (matches!(reply, Msg::Block(..)), false);
-                let counter = if is_skipped { &mut self.skipped } else { &mut self.replayed };
-                counter.0 += 1;
-                self.handled.0[directory] = Some((block.version, is_skipped));
             }
         }
         if updates.is_empty() {

@@ -7,7 +7,6 @@ use super::{
     Handle, IGNORE, LEASE_EXPIRES, Lease, MASTER, Msg, Mutation, ORDER, RECORD_VERSION, REPORT, Replica,
     SEAL, SERVE, STORE_CLONE, Timer, WriteId,
 };
-use crate::display_only::DisplayOnly;
 
 /// The number of pushes, and of unacknowledged mutations, beyond which the oldest is dropped.
 const BUFFER_CAPACITY: usize = 64;
@@ -34,15 +33,6 @@ pub struct Chunkserver {
     pub forwarded: Vec<Forwarded>,
     /// The source and minimum version of each chunk that this server is cloning.
     pub clones: SortedMap<Handle, (NodeId, u64)>,
-    /// The data sent to readers since this server started.
-    #[serde(skip)]
-    pub served_mb: DisplayOnly<u64>,
-    /// The time at which each of `clones` started.
-    #[serde(skip)]
-    pub clone_starts: DisplayOnly<SortedMap<Handle, Time>>,
-    /// The last two values written since the latest new version, numbered in the order they were applied.
-    #[serde(skip)]
-    pub recent_writes: DisplayOnly<Vec<(u64, Symbol)>>,
 }
 
 fn push_bounded<T>(items: &mut Vec<T>, item: T) {
@@ -67,12 +57,6 @@ impl Chunkserver {
         self.version(chunk) >= if cx.params().version_numbers { version.max(1) } else { 1 }
     }
 
-    fn record_write(&mut self, value: Symbol) {
-        let writes = &mut self.recent_writes.0;
-        writes.push((writes.last().map_or(1, |(position, _)| position + 1), value));
-        writes.drain(..writes.len().saturating_sub(2));
-    }
-
     fn persist(&self, cx: &mut Ctx<'_>) {
         cx.persist(Disk::Replicas(self.replicas.clone()));
     }
@@ -82,7 +66,6 @@ impl Chunkserver {
             Msg::Read { op, chunk, version } if self.has_at_least(chunk, version, cx) => {
                 let blocks = self.replicas[&chunk].blocks.clone();
                 let size_mb = cx.params().chunk_size_mb * blocks.len() as u64 / u64::from(BLOCKS_PER_CHUNK);
-                self.served_mb.0 += size_mb;
                 cx.send_because(SERVE, from, Msg::Data { op, chunk, blocks, size_mb });
             }
             Msg::Read { op, chunk, .. } => cx.send_because(FAIL, from, Msg::ReadFailed { op, chunk }),
@@ -131,7 +114,6 @@ impl Chunkserver {
             Msg::Clone { chunk, version, source } => {
                 cx.because(CLONE);
                 self.clones.insert(chunk, (source, version));
-                self.clone_starts.0.insert(chunk, cx.monotonic_time());
                 cx.set_timer(Timer::Clone(chunk), cx.params().clone_time());
             }
             Msg::Fetch { chunk, version } if self.has_at_least(chunk, version, cx) => {
@@ -157,7 +139,6 @@ impl Chunkserver {
                 self.leases.remove(&chunk);
             }
             Timer::Clone(chunk) => {
-                self.clone_starts.0.remove(&chunk);
                 if let Some((source, version)) = self.clones.remove(&chunk) {
                     cx.send_because(CLONE, source, Msg::Fetch { chunk, version });
                 }
@@ -173,7 +154,6 @@ impl Chunkserver {
             cx.because(RECORD_VERSION);
             let replica = self.replicas.entry(chunk).or_default();
             (replica.version, replica.serial, replica.is_sealed) = (version, 0, false);
-            self.recent_writes.0.clear();
             self.persist(cx);
             if primary == cx.me() && cx.params().primary {
                 self.leases.insert(chunk, false);
@@ -208,7 +188,6 @@ impl Chunkserver {
         let serial = if is_ordered { replica.serial + 1 } else { 0 };
         let mutation = Mutation { op: id.op, value, chunk, block, is_append, version, serial };
         replica.apply(mutation.clone());
-        self.record_write(mutation.value.clone());
         self.persist(cx);
         if !is_ordered {
             return cx.send_because(APPLY_UNORDERED, id.client, Msg::Written(id, mutation));
@@ -232,8 +211,7 @@ impl Chunkserver {
             return cx.send_because(FAIL, primary, Msg::Failed(id));
         };
         cx.because(if serial > replica.serial { APPLY } else { APPLY_UNORDERED });
-        replica.apply(mutation.clone());
-        self.record_write(mutation.value);
+        replica.apply(mutation);
         self.persist(cx);
         cx.send(primary, Msg::Applied { id, version, serial });
     }

@@ -16,8 +16,46 @@ use crate::register::last_result_cell;
 /// The most cards in a row. A chunkserver with more replicas than this shows only their number.
 const MAX_CARDS: usize = 5;
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The number of client requests answered or queued since the master started.
+    requests: u64,
+    /// The data sent to readers since this server started.
+    served_mb: u64,
+    /// The time at which each chunk's latest clone started.
+    pub(super) clone_starts: SortedMap<Handle, Time>,
+    /// The last two values written since the latest new version, numbered in the order they were applied.
+    recent_writes: Vec<(u64, Symbol)>,
+}
+
 impl ProtocolDisplay for Gfs {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        let Trigger::Message(_, msg) = step.trigger else { return };
+        if let Some((_, Msg::Data { size_mb, .. })) = step.sent().next() {
+            display.served_mb += size_mb;
+        }
+        match (self, msg) {
+            (_, Msg::FindLocation { .. } | Msg::FindLeaseHolder { .. }) => display.requests += 1,
+            (_, Msg::Clone { chunk, .. }) => {
+                display.clone_starts.insert(*chunk, step.now);
+            }
+            (_, Msg::NewVersion { .. }) if step.wrote_to_disk() => display.recent_writes.clear(),
+            (Gfs::Chunkserver(server), Msg::Write { id, .. } | Msg::Apply { id, .. })
+                if step.wrote_to_disk() =>
+            {
+                let mut mutations = server.replicas[&id.chunk].blocks.iter().filter_map(Block::mutation);
+                let writes = &mut display.recent_writes;
+                let position = writes.last().map_or(1, |(position, _)| position + 1);
+                writes.extend(mutations.find(|it| it.op == id.op).map(|it| (position, it.value.clone())));
+                writes.drain(..writes.len().saturating_sub(2));
+            }
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             Gfs::Master(master) => {
                 let to_clone = under_replicated(master, knobs, cast);
@@ -30,13 +68,13 @@ impl ProtocolDisplay for Gfs {
                 NodeSummary::new(msg!("master"), Body::Monitor, Hue::Violet)
                     .mood(mood)
                     .suspects(dead.map(|(&id, _)| id).collect())
-                    .cell(msg!("requests"), master.requests.0)
+                    .cell(msg!("requests"), display.requests)
                     .cell(msg!("to clone"), to_clone)
                     .cells(locations_cell(master, cast))
                     .cells(version_cell(master.chunks.iter().map(|chunk| chunk.version), knobs))
                     .cells(chunk_map_cells(master, cast))
             }
-            Gfs::Chunkserver(server) => chunkserver_summary(server, knobs),
+            Gfs::Chunkserver(server) => chunkserver_summary(server, display, knobs),
             Gfs::Client(client) => client
                 .pending
                 .summary()
@@ -142,12 +180,9 @@ impl ProtocolDisplay for Gfs {
         let replicas = || servers().flat_map(|server| server.replicas.iter());
         let listed = master.chunk(1).map_or(vec![], |chunk| chunk.locations.iter().copied().collect());
         vec![
-            Observable::new("master.requests", master.requests.0),
+            Observable::new("master.requests", global.display(MASTER).requests),
             Observable::new("master.clones", master.clones.len()),
-            Observable::new(
-                "chunkservers.served-mb",
-                servers().map(|server| server.served_mb.0).sum::<u64>(),
-            ),
+            Observable::new("chunkservers.served-mb", global.displays().map(|it| it.served_mb).sum::<u64>()),
             Observable::new("chunks.under-replicated", chunks_with(0..goal)),
             Observable::new("chunks.single-replica", chunks_with(1..2)),
             Observable::new("chunks.lost", chunks_with(0..1)),
@@ -224,21 +259,20 @@ fn version_cell(mut versions: impl Iterator<Item = u64>, knobs: &Knobs) -> Optio
 }
 
 /// Lists the latest writes in the order that this server applied them.
-fn order_cell(server: &Chunkserver) -> Option<Cell> {
-    let writes = &server.recent_writes.0;
+fn order_cell(writes: &[(u64, Symbol)]) -> Option<Cell> {
     let cards = writes
         .iter()
         .map(|(position, value)| Card { text: format!("#{position} {value}"), ..Card::value(value) });
     (!writes.is_empty()).then(|| Cell::row(msg!("write order"), cards))
 }
 
-fn chunkserver_summary(server: &Chunkserver, knobs: &Knobs) -> NodeSummary {
+fn chunkserver_summary(server: &Chunkserver, display: &DisplayState, knobs: &Knobs) -> NodeSummary {
     let card = |(chunk, replica): (&Handle, &Replica)| {
         let hue = if server.leases.contains_key(chunk) { Hue::Amber } else { chunk_hue(*chunk) };
         let card = Card::new(chunk).hue(hue).solid(true);
         if replica.version > INITIAL_VERSION { card.tag(format!("v{}", replica.version)) } else { card }
     };
-    let served_mb = server.served_mb.0;
+    let served_mb = display.served_mb;
     let sent = (served_mb > 0).then(|| Cell::new(msg!("sent"), format!("{served_mb} MB")));
     let chunks = match server.replicas.len() {
         1..=MAX_CARDS => Cell::row(msg!("chunks"), server.replicas.iter().map(card)),
@@ -251,7 +285,7 @@ fn chunkserver_summary(server: &Chunkserver, knobs: &Knobs) -> NodeSummary {
         .leader(is_primary)
         .cells([chunks])
         .cells(data_cell(server))
-        .cells(order_cell(server))
+        .cells(order_cell(&display.recent_writes))
         .cells(version_cell(server.replicas.values().map(|replica| replica.version), knobs))
         .cells(sent);
     if server.clones.is_empty() { summary } else { summary.mood(Mood::Busy).timer_arc("clone") }

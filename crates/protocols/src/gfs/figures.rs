@@ -50,9 +50,9 @@ fn columns(global: &Global<'_>) -> Vec<Column> {
 }
 
 /// Draws the progress of a clone, unless its source is down.
-fn clone_progress(global: &Global<'_>, server: &Chunkserver, chunk: Handle) -> Option<Card> {
+fn clone_progress(global: &Global<'_>, node: NodeId, server: &Chunkserver, chunk: Handle) -> Option<Card> {
     server.clones.get(&chunk).filter(|&&(source, _)| (global.node)(source).1)?;
-    let elapsed = global.now.0.saturating_sub(server.clone_starts.0.get(&chunk)?.0);
+    let elapsed = global.now.0.saturating_sub(global.display(node).clone_starts.get(&chunk)?.0);
     let percent = (elapsed * 100 / global.params.clone_time().0.max(1)).min(99);
     Some(Card::new(format!("{percent}%")).hue(Hue::Teal))
 }
@@ -83,10 +83,16 @@ fn repair_queue(global: &Global<'_>, columns: &[Column]) -> TableRow {
 }
 
 /// Draws one replica. It is struck out if it's stale or its server is down.
-fn cell(global: &Global<'_>, column: &Column, server: &Chunkserver, is_up: bool) -> Option<Card> {
+fn cell(
+    global: &Global<'_>,
+    column: &Column,
+    node: NodeId,
+    server: &Chunkserver,
+    is_up: bool,
+) -> Option<Card> {
     let Column { chunk, block, is_consistent, live_replicas } = *column;
     let Some(replica) = server.replicas.get(&chunk) else {
-        return clone_progress(global, server, chunk).filter(|_| is_up);
+        return clone_progress(global, node, server, chunk).filter(|_| is_up);
     };
     let is_current = is_up_to_date(master(global), chunk, replica);
     let card = match block {
@@ -128,7 +134,7 @@ pub(super) fn chunks_by_server(global: &Global<'_>) -> Table {
     };
     let row = |(node, server, is_up)| TableRow {
         node,
-        cells: columns.iter().map(|column| cell(global, column, server, is_up)).collect(),
+        cells: columns.iter().map(|column| cell(global, column, node, server, is_up)).collect(),
         remark: remark(global, server).to_owned(),
     };
     let has_conflict = columns.iter().any(|column| !column.is_consistent);

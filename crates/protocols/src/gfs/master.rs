@@ -11,7 +11,6 @@ use super::{
     AWAIT, CHUNKSERVER, CLONE_TIMEOUT, Ctx, DECLARE_DEAD, DEFER, Disk, END_OF_FILE, GRANT, HEARTBEAT, Handle,
     IGNORE, LEASE_EXPIRES, LOCATE, Lease, Location, Msg, NEW_VERSION, RECOVER, STALE, TRACK, Timer,
 };
-use crate::display_only::DisplayOnly;
 
 /// The number of unanswered heartbeats after which a chunkserver is declared dead.
 const MAX_MISSED_HEARTBEATS: u8 = 2;
@@ -80,9 +79,6 @@ pub struct Master {
     pub is_ready: bool,
     /// The client requests that arrived before then.
     pub backlog: Vec<(NodeId, Msg)>,
-    /// The number of client requests answered or queued since the master started.
-    #[serde(skip)]
-    pub requests: DisplayOnly<u64>,
 }
 
 impl Master {
@@ -151,10 +147,7 @@ impl Master {
 
     pub(super) fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::FindLocation { .. } | Msg::FindLeaseHolder { .. } => {
-                self.requests.0 += 1;
-                self.on_client_request(from, msg, cx);
-            }
+            Msg::FindLocation { .. } | Msg::FindLeaseHolder { .. } => self.on_client_request(from, msg, cx),
             Msg::Report { versions, extend } => self.on_report(from, &versions, extend, cx),
             Msg::HasVersion(handle, version) if self.servers[&from].status == ServerStatus::Alive => {
                 cx.because(TRACK);

@@ -4,10 +4,24 @@ use faultline_model::{Curve, prelude::*};
 
 use super::properties::GlobalRef;
 use super::verdict::Spread;
-use super::{Entry, Gossip, Knobs, Msg, Update};
+use super::{COLLECT, Entry, Gossip, Knobs, Msg, Update};
+
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The local time at which the store last gained a version.
+    pub(super) updated_at: Time,
+}
 
 impl ProtocolDisplay for Gossip {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        if step.wrote_to_disk() && step.rule != Some(COLLECT) {
+            display.updated_at = step.now;
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, _: &DisplayState) -> NodeSummary {
         // With preloaded keys, show plain replicas. Otherwise use the paper's epidemic states.
         let summary = match (knobs.keys > 0, self.store.is_empty(), self.hot.is_empty()) {
             (true, _, _) => NodeSummary::new("replica", Body::Server, Hue::Teal),
@@ -98,7 +112,8 @@ fn spread_by_round(global: GlobalRef<'_, '_>) -> Curve {
     /// Later rounds are left out, since anti-entropy can take days to reach a site.
     const MAX_ROUNDS: u64 = 100;
     let informed = global.nodes().filter(|(_, site, _)| !site.store.is_empty());
-    let rounds: Vec<u64> = informed.map(|(_, site, _)| site.updated_at.0.0 / global.params.round.0).collect();
+    let rounds: Vec<u64> =
+        informed.map(|(id, ..)| global.display(id).updated_at.0 / global.params.round.0).collect();
     let last = rounds.iter().copied().fold(0, u64::max).min(MAX_ROUNDS);
     let limit = global.cast.len() as u64;
     Curve {

@@ -30,7 +30,6 @@ use serde::Serializer;
 pub use self::properties::Ghost;
 use self::site::Disk;
 pub use self::site::{Entry, Timestamp, Update};
-use crate::display_only::DisplayOnly;
 use crate::register::Ret;
 
 rules! {
@@ -225,9 +224,6 @@ pub struct Gossip {
     /// The tombstones that have reached the disk. Used only to update the ghost state.
     #[serde(skip)]
     pub durable_tombstones: Vec<(Key, Timestamp)>,
-    /// The local time at which the store last gained a version. Used only by the figure.
-    #[serde(skip)]
-    pub updated_at: DisplayOnly<Time>,
 }
 
 type Ctx<'a> = Cx<'a, Gossip>;

@@ -6,7 +6,6 @@ use super::{
     COLLECT, Ctx, DELETE, Gossip, KEEP_TOMBSTONE, Key, Knobs, LEARN, Mode, NO_TOMBSTONE, Op, READ, Timer,
     WRITE,
 };
-use crate::display_only::DisplayOnly;
 use crate::register::Ret;
 
 const PARTNER: Purpose = Purpose::new("gossip partner");
@@ -160,7 +159,6 @@ impl Gossip {
             Gossip::schedule_collection(key, entry.timestamp, cx);
         }
         self.store.insert(key, entry);
-        self.updated_at = DisplayOnly(cx.monotonic_time());
         if cx.params().mode != Mode::Off {
             self.hot.insert(key, 0);
             self.needed.remove(&key);

@@ -65,7 +65,7 @@ impl Spread {
 
     /// Returns the number of rounds that the update took to reach every live site, once it has.
     pub fn rounds(&self, global: GlobalRef<'_, '_>) -> Option<u64> {
-        let last = global.live_nodes().map(|(_, site)| site.updated_at.0).max()?;
+        let last = global.live_nodes().map(|(id, _)| global.display(id).updated_at).max()?;
         let round = |time: Time| time.0 / global.params.round.0;
         self.behind.is_empty().then(|| round(last).saturating_sub(round(self.timestamp.time)))
     }

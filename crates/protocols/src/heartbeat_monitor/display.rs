@@ -6,7 +6,9 @@ use super::properties::view_of;
 use super::{Belief, HeartbeatMonitor, Knobs, Msg, Server, View, Watchers};
 
 impl ProtocolDisplay for HeartbeatMonitor {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         match self {
             HeartbeatMonitor::Monitor { view } => NodeSummary::new("monitor", Body::Monitor, Hue::Amber)
                 .mood(view.mood())

@@ -2,7 +2,6 @@
 
 use faultline_model::prelude::*;
 
-use super::display::Recent;
 use super::{
     ADOPT_METADATA, ADVANCE, CAUGHT_UP, COMMIT_OFFSET, ClusterMetadata, CommitMode, Ctx, FETCH, HEARTBEAT,
     Msg, PROCESS, Partition, RESUME, Record, SEEK, SINK, Timer, send_to_controller, set_heartbeat_timer,
@@ -35,8 +34,6 @@ pub struct Consumer {
     /// The generation of the current assignment, or 0 until there is one.
     pub generation: u64,
     pub cursors: SortedMap<Partition, Cursor>,
-    #[serde(skip)]
-    pub(super) read: Recent,
 }
 
 /// Returns `true` if consumers poll by themselves, rather than on request.
@@ -47,8 +44,7 @@ fn is_automatic(cx: &Ctx<'_>) -> bool {
 impl Consumer {
     pub(super) fn start(cx: &mut Ctx<'_>) -> Consumer {
         let metadata = ClusterMetadata::initial(cx);
-        let consumer =
-            Consumer { metadata, generation: 0, cursors: SortedMap::new(), read: Recent::default() };
+        let consumer = Consumer { metadata, generation: 0, cursors: SortedMap::new() };
         consumer.poll(cx);
         consumer.heartbeat(cx);
         consumer
@@ -128,9 +124,6 @@ impl Consumer {
                 let next =
                     self.cursors.get(&partition).and_then(|cursor| cursor.after(&msg, cx.params().commit));
                 let Some(next) = next else { return };
-                if let Msg::Record { record: Some(record), .. } = &msg {
-                    self.read.push(&record.value);
-                }
                 self.enter(partition, next, cx);
             }
             _ => {}

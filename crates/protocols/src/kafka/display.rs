@@ -9,8 +9,7 @@ use super::producer::VALUES;
 use super::properties::{brokers, controller, leader, lost_record, sink};
 use super::sink::Output;
 use super::verdict::{self, repeated_outputs};
-use super::{Broker, CommitMode, Consumer, Kafka, Knobs, Msg, partitions};
-use crate::display_only::DisplayOnly;
+use super::{ACKNOWLEDGED, Broker, CONSUMER, CommitMode, Consumer, IGNORE, Kafka, Knobs, Msg, partitions};
 
 /// The most cards in a row on a node.
 const MAX_CARDS: usize = 3;
@@ -19,24 +18,31 @@ const MAX_RECORDS: u64 = 5;
 /// The most offsets in the table.
 const MAX_COLUMNS: u64 = 8;
 
-/// The last few values that a node has handled, oldest first.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Recent(DisplayOnly<Vec<Symbol>>);
-
-impl Recent {
-    pub(super) fn push(&mut self, value: &Symbol) {
-        let values = &mut self.0.0;
-        values.push(value.clone());
-        values.drain(..values.len().saturating_sub(MAX_CARDS));
-    }
-
-    fn cell(&self, label: &str) -> Cell {
-        Cell::row(label, self.0.0.iter().map(|value| value_card(value)))
-    }
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The latest values that a producer has had acknowledged, or that a consumer has read.
+    recent: Vec<Symbol>,
 }
 
 impl ProtocolDisplay for Kafka {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        match (self, step.trigger) {
+            (Kafka::Producer(producer), _) if step.rule == Some(ACKNOWLEDGED) => {
+                display.recent.extend(producer.last_acknowledged.iter().map(|(_, it)| it.value.clone()));
+            }
+            (Kafka::Consumer(_), Trigger::Message(_, Msg::Record { record, .. }))
+                if step.rule != Some(IGNORE) =>
+            {
+                display.recent.extend(record.iter().map(|it| it.value.clone()));
+            }
+            _ => return,
+        }
+        display.recent.drain(..display.recent.len().saturating_sub(MAX_CARDS));
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         let is_atomic = knobs.commit == CommitMode::Atomic;
         match self {
             Kafka::Controller(controller) => {
@@ -53,10 +59,10 @@ impl ProtocolDisplay for Kafka {
                     tail(&producer.pending).iter().map(|it| value_card(&it.record.value).solid(false));
                 NodeSummary::new(msg!("producer"), Body::Laptop, Hue::Blue)
                     .mood(if is_waiting { Mood::Busy } else { Mood::Fine })
-                    .cells([producer.acknowledged.cell(msg!("acked"))])
+                    .cells([Cell::row(msg!("acked"), display.recent.iter().map(|it| value_card(it)))])
                     .cells(is_waiting.then(|| Cell::row(msg!("waiting"), pending)))
             }
-            Kafka::Consumer(consumer) => consumer_summary(consumer, knobs),
+            Kafka::Consumer(consumer) => consumer_summary(consumer, display, knobs),
             Kafka::Sink(sink) => NodeSummary::new(msg!("sink"), Body::Database, Hue::Green)
                 .cells([Cell::cartons(msg!("output"), cartons(&sink.outputs, knobs))])
                 .cells(is_atomic.then(|| saved_offsets(&sink.offsets))),
@@ -118,10 +124,7 @@ impl ProtocolDisplay for Kafka {
             list(tail(&broker.replicas[0].log).iter().map(|entry| &entry.record.value).collect())
         };
         let (leader, outputs) = (leader(global, 0), &sink(global).outputs);
-        let last_read = global.nodes().find_map(|(_, node, _)| match node {
-            Kafka::Consumer(consumer) => consumer.read.0.0.last(),
-            _ => None,
-        });
+        let last_read = global.cast.of_role(CONSUMER).find_map(|id| global.display(id).recent.last());
         let offset = consumer_offset(global);
         let mut observables = vec![
             Observable::new("leader.name", leader.map_or("none", |broker| global.name(broker.id))),
@@ -222,7 +225,7 @@ fn broker_summary(broker: &Broker, knobs: &Knobs) -> NodeSummary {
         .cells(partitions(knobs).map(log))
 }
 
-fn consumer_summary(consumer: &Consumer, knobs: &Knobs) -> NodeSummary {
+fn consumer_summary(consumer: &Consumer, display: &DisplayState, knobs: &Knobs) -> NodeSummary {
     let is_busy =
         consumer.generation == 0 || consumer.cursors.values().any(|cursor| cursor.stage != Stage::Reading);
     let located = consumer.cursors.iter().filter(|(_, cursor)| cursor.stage != Stage::Locating);
@@ -234,7 +237,7 @@ fn consumer_summary(consumer: &Consumer, knobs: &Knobs) -> NodeSummary {
     NodeSummary::new(msg!("consumer"), Body::Worker, Hue::Pink)
         .mood(if is_busy { Mood::Busy } else { Mood::Fine })
         .cells((!offsets.text.is_empty()).then_some(offsets))
-        .cells([consumer.read.cell(msg!("read"))])
+        .cells([Cell::row(msg!("read"), display.recent.iter().map(|it| value_card(it)))])
 }
 
 /// Returns the offset in partition 0 of the first running consumer that has one.

@@ -2,7 +2,6 @@
 
 use faultline_model::prelude::*;
 
-use super::display::Recent;
 use super::{
     ACKNOWLEDGED, ADOPT_METADATA, ClusterMetadata, Ctx, Disk, ENQUEUE, Msg, PRODUCE, Partition, Record,
     Timer, send_to_controller,
@@ -31,8 +30,6 @@ pub struct Producer {
     pub pending: Vec<PendingRecord>,
     /// The records that the latest acknowledgment covered.
     pub last_acknowledged: Vec<(Partition, Record)>,
-    #[serde(skip)]
-    pub(super) acknowledged: Recent,
 }
 
 impl Producer {
@@ -40,8 +37,8 @@ impl Producer {
         if cx.params().produce_interval > Duration::ZERO {
             cx.set_timer(Timer::Produce, Duration(cx.params().produce_interval.0.div_ceil(10)));
         }
-        let (metadata, acknowledged) = (ClusterMetadata::initial(cx), Recent::default());
-        Producer { metadata, sequences, pending: vec![], last_acknowledged: vec![], acknowledged }
+        let metadata = ClusterMetadata::initial(cx);
+        Producer { metadata, sequences, pending: vec![], last_acknowledged: vec![] }
     }
 
     pub(super) fn generate(&mut self, cx: &mut Ctx<'_>) {
@@ -108,7 +105,6 @@ impl Producer {
         self.last_acknowledged.clear();
         for PendingRecord { record, op, .. } in self.pending.iter().filter(|pending| is_covered(pending)) {
             op.inspect(|&op| cx.reply(op, Response::Done("ok".into())));
-            self.acknowledged.push(&record.value);
             self.last_acknowledged.push((partition, record.clone()));
         }
         self.pending.retain(|pending| !is_covered(pending));

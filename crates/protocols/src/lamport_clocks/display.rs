@@ -32,7 +32,9 @@ impl RecentEvents {
 }
 
 impl ProtocolDisplay for LamportClocks {
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         const MAX_CARDS: usize = 4;
         let summary = match self.request {
             Some(request) if request.granted => {

@@ -5,7 +5,6 @@ use std::collections::VecDeque;
 use faultline_model::prelude::*;
 
 use super::{COMPLETE, Ctx, GIVE_UP, LATE_RESPONSE, Msg, Op, QUEUE, REQUEST, RETRY, Timer, TimestampSource};
-use crate::display_only::DisplayOnly;
 use crate::register::Ret;
 
 /// A client operation that is queued or in progress.
@@ -27,9 +26,6 @@ pub struct Client {
     /// Unfinished operations. The first one is in progress.
     pub pending: VecDeque<PendingOp>,
     pub last_result: Option<Ret>,
-    /// The operation that returned `last_result`.
-    #[serde(skip)]
-    pub last_op: DisplayOnly<Option<Op>>,
     /// The number of operations that ran out of retries. Their outcome is unknown.
     pub abandoned: u64,
 }
@@ -40,13 +36,7 @@ impl Client {
         let (cast, rank) = (cx.cast(), cx.cast().rank(cx.me()));
         let replica = cast.iter().find(|&(id, member)| member.role == "replica" && cast.rank(id) == rank);
         let (replica, _) = replica.expect("every client should have a replica of the same rank");
-        Client {
-            replica,
-            pending: VecDeque::new(),
-            last_result: None,
-            last_op: DisplayOnly(None),
-            abandoned: 0,
-        }
+        Client { replica, pending: VecDeque::new(), last_result: None, abandoned: 0 }
     }
 
     pub(super) fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
@@ -77,7 +67,7 @@ impl Client {
             return cx.because(LATE_RESPONSE);
         }
         cx.because(COMPLETE);
-        self.last_op.0 = self.pending.pop_front().map(|finished| finished.op);
+        self.pending.pop_front();
         cx.cancel_timer(Timer::Retry);
         self.last_result = Some(ret.clone());
         cx.reply(id, ret);

@@ -6,11 +6,25 @@ use super::properties::{GlobalRef, convergence, lost_writes, replicas, written_v
 use super::{Client, Knobs, LastWriterWins, Msg, Op, Replica, Version};
 use crate::register::display_value;
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The operation that returned a client's last result.
+    last_op: Option<Op>,
+}
+
 impl ProtocolDisplay for LastWriterWins {
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        if let (Trigger::Message(..), Some((op, _))) = (step.trigger, step.completed().next()) {
+            display.last_op = Some(op.clone());
+        }
+    }
+
+    fn summary(&self, _: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             LastWriterWins::Replica(replica) => replica.summary(cast),
-            LastWriterWins::Client(client) => client.summary(),
+            LastWriterWins::Client(client) => client.summary(display),
         }
     }
 
@@ -94,9 +108,9 @@ impl Replica {
 }
 
 impl Client {
-    fn summary(&self) -> NodeSummary {
+    fn summary(&self, display: &DisplayState) -> NodeSummary {
         let summary = NodeSummary::new(msg!("client"), Body::Laptop, Hue::Gray).timer_arc(msg!("retry"));
-        match (self.pending.front(), &self.last_op.0, &self.last_result) {
+        match (self.pending.front(), &display.last_op, &self.last_result) {
             (Some(current), ..) => summary.mood(Mood::Busy).cell(msg!("asks"), &current.op),
             (None, Some(Op::Write(value)), _) => summary.cell(msg!("saved"), value),
             (None, _, Some(ret)) => summary.cell(msg!("got"), ret),

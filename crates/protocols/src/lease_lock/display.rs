@@ -3,14 +3,42 @@
 use faultline_model::prelude::*;
 
 use super::properties::clients;
-use super::{Knobs, LeaseLock, Msg};
+use super::{FENCE, Knobs, LeaseLock, Msg, Timer};
+
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The monotonic time at which the service started the latest lease.
+    lease_start: Time,
+    /// The token of the latest write to be rejected, until a client with a newer lease writes.
+    rejected: Option<u64>,
+    /// Storage's highest token as of that rejection.
+    highest_token: u64,
+}
 
 impl ProtocolDisplay for LeaseLock {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        match (self, step.trigger) {
+            (Self::Service(_), _) if step.timers_set().any(|timer| matches!(timer, Timer::Expiry(_))) => {
+                display.lease_start = step.now;
+            }
+            (Self::Storage(storage), Trigger::Message(_, Msg::Write { token, .. })) => {
+                if step.rule == Some(FENCE) {
+                    (display.rejected, display.highest_token) = (Some(*token), storage.highest_token);
+                } else if storage.highest_token > display.highest_token {
+                    display.rejected = None;
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             Self::Service(service) => {
                 let holder = service.grant.map_or("nobody", |grant| cast.name(grant.holder.client));
-                let start = service.lease_start.0;
+                let start = display.lease_start;
                 let lease = if service.grant.is_some() || service.in_grace_period {
                     Cell::time_left("lease", "", start, start + knobs.lease)
                 } else {
@@ -97,7 +125,7 @@ impl ProtocolDisplay for LeaseLock {
             let text = tr!("{client} has stopped, but its lease is still running", client = global.name(id));
             SystemVerdict::new(Tone::Warn, text, &[id])
         } else {
-            let text = match (storage.rejected.0, service.grant) {
+            let text = match (global.display(disk).rejected, service.grant) {
                 (Some(token), _) => tr!("Storage rejected a late write with token {token}"),
                 (None, Some(grant)) => tr!(
                     "{client} holds the lock, with token {token}",
@@ -116,8 +144,7 @@ impl ProtocolDisplay for LeaseLock {
 
     /// Publishes `storage.rejected`, whether storage has rejected a write since the newest token first reached it.
     fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
-        let has_rejected =
-            global.nodes().any(|(_, node, _)| matches!(node, Self::Storage(it) if it.rejected.0.is_some()));
+        let has_rejected = global.displays().any(|display| display.rejected.is_some());
         vec![Observable::new("storage.rejected", has_rejected)]
     }
 }

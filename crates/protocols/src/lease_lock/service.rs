@@ -6,7 +6,6 @@ use super::{
     Ctx, Durable, EXPIRE, GRACE_PERIOD, GRANT, LOCK_HELD, Msg, RECOVER_SERVICE, REJECT_RENEWAL,
     RELEASE_IGNORED, RELEASED, RENEW, REPEAT_GRANT, STALE_TIMER, Timer, WRONG_ROLE,
 };
-use crate::display_only::DisplayOnly;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Holder {
@@ -30,9 +29,6 @@ pub struct Service {
     /// Number of leases started since boot. This keeps a timer that expired during a pause from ending a
     /// newer lease.
     pub generation: u64,
-    /// Monotonic time at which the latest lease started, for the countdown on the stage.
-    #[serde(skip)]
-    pub lease_start: DisplayOnly<Time>,
 }
 
 impl Service {
@@ -46,13 +42,7 @@ impl Service {
             // After a disk is replaced, this skips every token issued so far, since each grant took some time.
             _ => (cx.params().first_token - 1 + cx.monotonic_time().0, None),
         };
-        let mut service = Service {
-            last_token,
-            grant,
-            in_grace_period,
-            generation: 0,
-            lease_start: DisplayOnly(cx.monotonic_time()),
-        };
+        let mut service = Service { last_token, grant, in_grace_period, generation: 0 };
         if grant.is_some() || in_grace_period {
             service.start_lease(cx);
         }
@@ -110,7 +100,6 @@ impl Service {
     fn start_lease(&mut self, cx: &mut Ctx<'_>) {
         cx.cancel_timer(Timer::Expiry(self.generation));
         self.generation += 1;
-        self.lease_start = DisplayOnly(cx.monotonic_time());
         cx.set_timer(Timer::Expiry(self.generation), cx.params().lease);
     }
 

@@ -3,7 +3,6 @@
 use faultline_model::prelude::*;
 
 use super::{ACCEPT_WRITE, Ctx, DUPLICATE_WRITE, Durable, FENCE, Msg, RECOVER_STORAGE, UNFENCED, WRONG_ROLE};
-use crate::display_only::DisplayOnly;
 
 /// A write accepted by storage.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -23,9 +22,6 @@ pub struct Storage {
     pub highest_token: u64,
     /// The latest write that has reached disk.
     pub on_disk: Option<Write>,
-    /// The token of the latest write to be rejected, until a client with a newer lease writes.
-    #[serde(skip)]
-    pub rejected: DisplayOnly<Option<u64>>,
 }
 
 impl Storage {
@@ -33,7 +29,7 @@ impl Storage {
         match durable {
             Some(Durable::Storage { write, highest_token }) => {
                 cx.because(RECOVER_STORAGE);
-                Storage { on_disk: write.clone(), write, highest_token, ..Storage::default() }
+                Storage { on_disk: write.clone(), write, highest_token }
             }
             _ => Storage::default(),
         }
@@ -51,11 +47,9 @@ impl Storage {
         }
         let is_stale = token < self.highest_token;
         if is_stale && cx.params().fencing {
-            self.rejected.0 = Some(token);
             return cx.send_because(FENCE, from, reply(false));
         }
         cx.because(if is_stale { UNFENCED } else { ACCEPT_WRITE });
-        self.rejected.0.take_if(|_| token > self.highest_token);
         self.highest_token = self.highest_token.max(token);
         self.write = Some(Write { client: from, request, token, value });
         cx.persist(Durable::Storage { write: self.write.clone(), highest_token: self.highest_token });

@@ -6,7 +6,6 @@ use super::{
     ALIVE, BACK_UP, BARRIER, Ctx, DEADLINE, DUPLICATE, EXCLUDE, FAIL_JOB, FINISH, IGNORE, Msg, OVERDUE, PING,
     Partition, RE_EXECUTE, RECORD, RESCHEDULE, Sources, Split, Task, Timer,
 };
-use crate::display_only::DisplayOnly;
 use crate::task_failures::{Cause, JobFailure, MAX_ROUNDS_WITHOUT_WORKERS, TaskFailures};
 
 /// The number of consecutive unanswered pings after which a worker counts as failed.
@@ -29,19 +28,6 @@ pub struct Executions {
     pub overdue: bool,
 }
 
-/// Job statistics. Times are on the coordinator's monotonic clock.
-#[derive(Clone, Copy, Debug, Default, Serialize)]
-pub struct Stats {
-    pub started: Time,
-    /// The end of the map phase. It's cleared if a map task has to run again.
-    pub maps_finished: Option<Time>,
-    /// The time at which the job finished or failed.
-    pub finished: Option<Time>,
-    pub backups: u32,
-    /// The number of completed map tasks that were reset to idle.
-    pub lost_maps: u32,
-}
-
 /// The coordinator's state. Each task is in exactly one of `idle`, `in_progress` and `completed`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Coordinator {
@@ -57,7 +43,6 @@ pub struct Coordinator {
     pub failures: TaskFailures<Task>,
     /// The reason that the job has failed, if it has.
     pub failure: Option<JobFailure<Task>>,
-    pub stats: DisplayOnly<Stats>,
 }
 
 fn live(workers: &SortedMap<NodeId, WorkerStatus>) -> impl Iterator<Item = NodeId> + Clone {
@@ -70,7 +55,6 @@ impl Coordinator {
         let mut coordinator = Coordinator {
             idle: cx.params().tasks().collect(),
             workers: cx.cast().of_role("worker").map(|worker| (worker, WorkerStatus::default())).collect(),
-            stats: DisplayOnly(Stats { started: cx.monotonic_time(), ..Stats::default() }),
             ..Coordinator::default()
         };
         cx.set_timer(Timer::Ping, cx.params().ping_interval);
@@ -157,7 +141,6 @@ impl Coordinator {
         cx.cancel_timer(Timer::Deadline);
         cx.cancel_timer(Timer::GiveUp);
         self.in_progress.keys().for_each(|&task| cx.cancel_timer(Timer::Overdue(task)));
-        self.stats.0.finished = Some(cx.monotonic_time());
     }
 
     /// Frees a worker whose task has failed, and fails the job if that was the task's last attempt.
@@ -207,7 +190,6 @@ impl Coordinator {
             for &partition in partitions {
                 self.regions.entry(partition).or_default().insert(split);
             }
-            self.stats.0.maps_finished = (!self.has_unfinished_maps()).then(|| cx.monotonic_time());
         }
         let is_next_blocked = self.idle.first().is_some_and(|&next| !self.is_ready(next));
         cx.because(if is_next_blocked { BARRIER } else { RECORD });
@@ -237,8 +219,6 @@ impl Coordinator {
             if is_lost {
                 cx.because(RE_EXECUTE);
                 self.idle.insert(task);
-                self.stats.0.lost_maps += 1;
-                self.stats.0.maps_finished = None;
             }
             !is_lost
         });
@@ -309,7 +289,6 @@ impl Coordinator {
             cx.send(worker, assignment);
             if !self.idle.remove(&task) {
                 cx.because(BACK_UP);
-                self.stats.0.backups += 1;
             } else if knobs.backup_tasks {
                 cx.set_timer(Timer::Overdue(task), knobs.slow_time(task));
             }

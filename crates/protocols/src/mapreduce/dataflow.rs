@@ -83,7 +83,7 @@ fn worker_name(node: NodeId, global: &Global<'_>) -> String {
 
 /// Returns `true` once a reduce task has started. From then on, pairs have the color of their partition.
 fn has_shuffle_begun(global: &Global<'_>) -> bool {
-    let mut executions = workers(global).flat_map(|(_, worker, _)| &worker.history.0.executions);
+    let mut executions = global.displays().flat_map(|display| &display.tasks.executions);
     executions.any(|execution| !execution.task.is_map())
 }
 
@@ -150,7 +150,7 @@ fn add_reducer(
         Card::new(lines_of(reducer).join("\n")).hue(hue)
     };
     let to = graph.add_vertex(REDUCED, half_row, card.tag(worker_name(node, global)));
-    let execution = reducer.history.0.executions.iter().rfind(|execution| execution.task == task);
+    let execution = global.display(node).tasks.executions.iter().rfind(|execution| execution.task == task);
     let inputs = execution.map_or(&[][..], |execution| &execution.inputs);
     for pair in drawn.iter().filter(|pair| words.contains(&pair.word) && inputs.contains(&pair.split)) {
         graph.edges.push(GraphEdge { from: pair.vertex, to, hue: Some(hue), ..GraphEdge::default() });

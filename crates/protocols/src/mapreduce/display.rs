@@ -4,6 +4,7 @@ use std::fmt;
 
 use faultline_model::prelude::*;
 
+use super::history::{JobStats, TaskHistory};
 use super::properties::{check_matches_sequential, coordinator_and_files, sequential_counts};
 use super::worker::Activity;
 use super::{
@@ -15,11 +16,27 @@ use crate::task_failures::JobFailure;
 /// The most cards in a cell that fit on a phone.
 const MAX_CARDS: usize = 4;
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    pub(super) job: JobStats,
+    pub(super) tasks: TaskHistory,
+}
+
 impl ProtocolDisplay for MapReduce {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        match self {
+            MapReduce::Coordinator(coordinator) => display.job.update(coordinator, step),
+            MapReduce::Worker(worker) => display.tasks.update(worker, step),
+            MapReduce::FileSystem(_) => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             MapReduce::Coordinator(coordinator) => coordinator_summary(coordinator, knobs),
-            MapReduce::Worker(worker) => worker_summary(worker, knobs),
+            MapReduce::Worker(worker) => worker_summary(worker, display, knobs),
             MapReduce::FileSystem(file_system) => file_system_summary(file_system, knobs),
         }
     }
@@ -37,7 +54,7 @@ impl ProtocolDisplay for MapReduce {
         let is_stopped = |id| !conditions.is_running(id);
         let holds_up = |id, worker: &Worker| {
             coordinator.in_progress.values().any(|it| it.workers.contains(&id))
-                && (is_stopped(id) || is_slow(worker, knobs))
+                && (is_stopped(id) || is_slow(worker, global.display(id), knobs))
         };
         let mut nodes = vec![];
         let (tone, text) = if let Some(failure) = &coordinator.failure {
@@ -95,7 +112,7 @@ impl ProtocolDisplay for MapReduce {
 
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let (coordinator, file_system) = coordinator_and_files(global);
-        let (stats, (maps, reduces)) = (coordinator.stats.0, coordinator.completed_counts());
+        let (stats, (maps, reduces)) = (global.display(COORDINATOR).job, coordinator.completed_counts());
         let now = (global.clock)(COORDINATOR).monotonic(global.now);
         let elapsed = |end: Option<Time>| end.unwrap_or(now).since(stats.started).0;
         let (counts, expected) = (file_system.totals(), sequential_counts(global.params));
@@ -229,13 +246,13 @@ fn sums_cell(worker: &Worker, knobs: &Knobs) -> Option<Cell> {
     (!cards.is_empty()).then(|| short_row(msg!("sums"), cards.into_iter()))
 }
 
-fn is_slow(worker: &Worker, knobs: &Knobs) -> bool {
+fn is_slow(worker: &Worker, display: &DisplayState, knobs: &Knobs) -> bool {
     // A reducer that is still shuffling may only be waiting for a mapper.
     !matches!(worker.activity, Activity::Shuffling { .. })
-        && worker.task().is_some_and(|task| worker.history.0.running_time() > knobs.slow_time(task))
+        && worker.task().is_some_and(|task| display.tasks.running_time() > knobs.slow_time(task))
 }
 
-fn worker_summary(worker: &Worker, knobs: &Knobs) -> NodeSummary {
+fn worker_summary(worker: &Worker, display: &DisplayState, knobs: &Knobs) -> NodeSummary {
     let (role, mood) = match &worker.activity {
         Activity::Idle => (msg!("idle"), Mood::Fine),
         Activity::Mapping { .. } => (msg!("mapping"), Mood::Busy),
@@ -245,7 +262,7 @@ fn worker_summary(worker: &Worker, knobs: &Knobs) -> NodeSummary {
         Activity::Reducing { .. } => (msg!("reducing"), Mood::Busy),
         Activity::Committing { .. } => (msg!("committing"), Mood::Busy),
     };
-    let mood = if is_slow(worker, knobs) { Mood::Overloaded } else { mood };
+    let mood = if is_slow(worker, display, knobs) { Mood::Overloaded } else { mood };
     let stored = worker.intermediate.keys().map(|&split| Task::Map(split).card().solid(true));
     NodeSummary::new(role, Body::Worker, worker.task().map_or(Hue::Gray, Task::hue))
         .mood(mood)

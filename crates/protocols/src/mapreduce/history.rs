@@ -1,8 +1,12 @@
-//! A worker's record of the tasks that it has run, which only the figures read.
+//! The history of the job and of each worker's tasks, which is kept only for display.
 
 use faultline_model::prelude::*;
 
-use super::{Split, Task};
+use super::worker::Activity;
+use super::{
+    ABANDON, ABANDON_COMMIT, Coordinator, FAIL_JOB, FINISH, IGNORE, MapReduce, Msg, REPORT, Split, Task,
+    Worker,
+};
 
 /// The number of recent executions that a worker remembers.
 const MAX_EXECUTIONS: usize = 16;
@@ -28,24 +32,39 @@ pub struct TaskHistory {
 }
 
 impl TaskHistory {
-    pub(super) fn start(&mut self, task: Task, now: Time) {
-        if self.executions.len() == MAX_EXECUTIONS {
-            self.executions.remove(0);
+    pub(super) fn update(&mut self, worker: &Worker, step: &Transition<'_, MapReduce>) {
+        match (self.executions.last_mut().filter(|last| last.end.is_none()), worker.task()) {
+            (None, Some(task)) => {
+                let start = step.now;
+                self.executions.push(Execution {
+                    task,
+                    start,
+                    end: None,
+                    inputs: vec![],
+                    is_abandoned: false,
+                });
+                self.executions.drain(..self.executions.len().saturating_sub(MAX_EXECUTIONS));
+            }
+            (Some(execution), None) => {
+                execution.end = Some(step.now);
+                execution.is_abandoned = matches!(step.rule, Some(ABANDON | ABANDON_COMMIT));
+            }
+            _ => {}
         }
-        self.executions.push(Execution { task, start: now, end: None, inputs: vec![], is_abandoned: false });
-    }
-
-    pub(super) fn receive(&mut self, splits: &[Split]) {
-        self.current().inputs.extend(splits);
-    }
-
-    pub(super) fn finish(&mut self, now: Time) {
-        self.current().end = Some(now);
-    }
-
-    pub(super) fn abandon(&mut self, now: Time) {
-        self.finish(now);
-        self.current().is_abandoned = true;
+        let Trigger::Message(_, msg) = step.trigger else { return };
+        self.last_active = step.now;
+        let me = step.cx.me();
+        let is_local_input_missing =
+            matches!(&worker.activity, Activity::Shuffling { pending, .. } if pending.contains_key(&me));
+        let splits = match msg {
+            _ if matches!(step.rule, Some(IGNORE | REPORT)) => None,
+            Msg::Reduce(_, sources) if !is_local_input_missing => sources.get(&me),
+            Msg::Pairs(_, splits, _) => Some(splits),
+            _ => None,
+        };
+        if let (Some(execution), Some(splits)) = (self.executions.last_mut(), splits) {
+            execution.inputs.extend(splits);
+        }
     }
 
     /// Returns how long the current task had been running at the latest message.
@@ -53,8 +72,36 @@ impl TaskHistory {
         let running = self.executions.last().filter(|execution| execution.end.is_none());
         running.map_or(Duration::ZERO, |execution| self.last_active.since(execution.start))
     }
+}
 
-    fn current(&mut self) -> &mut Execution {
-        self.executions.last_mut().expect("a task has started")
+/// Job statistics. Times are on the coordinator's monotonic clock.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct JobStats {
+    pub started: Time,
+    /// The end of the map phase. It's cleared if a map task has to run again.
+    pub maps_finished: Option<Time>,
+    /// The time at which the job finished or failed.
+    pub finished: Option<Time>,
+    pub backups: u32,
+    /// The number of completed map tasks that were reset to idle.
+    pub lost_maps: u32,
+    /// The number of completed tasks after the previous step.
+    completed: usize,
+}
+
+impl JobStats {
+    pub(super) fn update(&mut self, coordinator: &Coordinator, step: &Transition<'_, MapReduce>) {
+        match (step.rule, step.trigger) {
+            (_, Trigger::Boot) => self.started = step.now,
+            (Some(FINISH | FAIL_JOB), _) => self.finished = Some(step.now),
+            _ => {}
+        }
+        self.maps_finished =
+            (!coordinator.has_unfinished_maps()).then(|| self.maps_finished.unwrap_or(step.now));
+        self.lost_maps += self.completed.saturating_sub(coordinator.completed.len()) as u32;
+        self.completed = coordinator.completed.len();
+        let assignments = step.sent().filter(|(_, msg)| matches!(msg, Msg::Map(..) | Msg::Reduce(..)));
+        let tasks = assignments.filter_map(|(worker, _)| coordinator.workers[&worker].task);
+        self.backups += tasks.filter(|task| coordinator.in_progress[task].workers.len() > 1).count() as u32;
     }
 }

@@ -25,10 +25,10 @@ pub(super) fn lanes(global: &Global<'_>) -> Option<Lanes> {
     if workers(global).count() > MAX_LANES {
         return None;
     }
-    let maps_finished = coordinator_and_files(global).0.stats.0.maps_finished;
+    let maps_finished = global.display(COORDINATOR).job.maps_finished;
     let barrier = maps_finished.map(|time| global.true_time(COORDINATOR, time));
-    let lane = |(node, worker, is_up): (NodeId, &Worker, bool)| {
-        let history = &worker.history.0;
+    let lane = |(node, _, is_up): (NodeId, &Worker, bool)| {
+        let history = &global.display(node).tasks;
         let bar = |execution: &Execution| {
             let end = execution.end.or((!is_up).then_some(history.last_active));
             let start = global.true_time(node, execution.start);
@@ -85,7 +85,7 @@ fn card(global: &Global<'_>, node: NodeId, execution: &Execution, duration: Dura
     let name = if task.is_map() { tr!("map {number}") } else { tr!("reduce {number}") };
     let is_earlier =
         |other: &Execution| other.task == task && !other.is_abandoned && other.start < execution.start;
-    let is_repeat = workers(global).any(|(_, worker, _)| worker.history.0.executions.iter().any(is_earlier));
+    let is_repeat = global.displays().any(|display| display.tasks.executions.iter().any(is_earlier));
     let winner = coordinator_and_files(global).0.completed.get(&task);
     if is_up && task.is_map() && winner.is_some_and(|&winner| winner != node) {
         return discarded(number).detail(name);

@@ -2,12 +2,10 @@
 
 use faultline_model::prelude::*;
 
-use super::history::TaskHistory;
 use super::{
     ABANDON, ABANDON_COMMIT, COMMIT, COORDINATOR, Ctx, Disk, FETCH, FILE_SYSTEM, GROUP, IGNORE, Knobs, MAP,
     Msg, PONG, Pair, Partition, REDUCE, REPORT, RETRY, SERVE, Sources, Split, Task, Timer, word_count,
 };
-use crate::display_only::DisplayOnly;
 
 /// The number of ping intervals for which a reducer retries its commit.
 const COMMIT_INTERVALS: u64 = 10;
@@ -49,8 +47,6 @@ pub struct Worker {
     pub intermediate: SortedMap<Split, Vec<Pair>>,
     /// The reduce tasks that this worker has committed.
     pub reduced: SortedSet<Partition>,
-    #[serde(skip)]
-    pub(super) history: DisplayOnly<TaskHistory>,
 }
 
 fn group(groups: &mut Groups, pairs: Vec<Pair>) {
@@ -83,7 +79,6 @@ impl Worker {
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
-        self.history.0.last_active = cx.monotonic_time();
         let is_committing = |partition| matches!(self.activity, Activity::Committing { partition: current, .. } if current == partition);
         match msg {
             // The coordinator missed the report, or has since written this worker off.
@@ -95,7 +90,6 @@ impl Worker {
             Msg::Ping(expected) => cx.send_because(PONG, from, Msg::Pong { expected, running: self.task() }),
             Msg::Map(split, line) if self.activity == Activity::Idle => {
                 cx.because(MAP);
-                self.history.0.start(Task::Map(split), cx.monotonic_time());
                 self.activity = Activity::Mapping { split, line };
                 compute(cx.params().map_time, cx);
             }
@@ -115,7 +109,6 @@ impl Worker {
                 cx.cancel_timer(Timer::GiveUp);
                 self.activity = Activity::Idle;
                 self.reduced.insert(partition);
-                self.history.0.finish(cx.monotonic_time());
                 self.report(Task::Reduce(partition), cx);
             }
             _ => cx.because(IGNORE),
@@ -142,12 +135,11 @@ impl Worker {
     }
 
     fn start_shuffle(&mut self, partition: Partition, mut pending: Sources, cx: &mut Ctx<'_>) {
-        self.history.0.start(Task::Reduce(partition), cx.monotonic_time());
         let mut groups = Groups::new();
         if let Some(pairs) =
             pending.get(&cx.me()).and_then(|splits| self.read(partition, splits, cx.params()))
         {
-            self.history.0.receive(&pending.remove(&cx.me()).unwrap_or_default());
+            pending.remove(&cx.me());
             group(&mut groups, pairs);
         }
         self.activity = Activity::Shuffling { partition, pending, groups, retried: false };
@@ -170,7 +162,6 @@ impl Worker {
             {
                 cx.because(GROUP);
                 pending.remove(&from);
-                self.history.0.receive(splits);
                 group(groups, pairs);
                 self.reduce_if_shuffled(cx);
             }
@@ -194,7 +185,6 @@ impl Worker {
         match std::mem::take(&mut self.activity) {
             Activity::Mapping { split, line } => {
                 self.intermediate.insert(split, word_count::map(&line));
-                self.history.0.finish(cx.monotonic_time());
                 self.report(Task::Map(split), cx);
             }
             Activity::Reducing { partition, groups } => {
@@ -230,7 +220,6 @@ impl Worker {
             unreachable!("the timer runs only during a commit");
         };
         cx.cancel_timer(Timer::Retry);
-        self.history.0.abandon(cx.monotonic_time());
         cx.send_because(ABANDON_COMMIT, COORDINATOR, Msg::CommitFailed(partition));
     }
 
@@ -242,7 +231,6 @@ impl Worker {
         {
             let failure = Msg::FetchFailed(*partition, pending.keys().copied().collect());
             self.activity = Activity::Idle;
-            self.history.0.abandon(cx.monotonic_time());
             return cx.send_because(ABANDON, COORDINATOR, failure);
         }
         cx.because(RETRY);

@@ -2,12 +2,49 @@
 
 use faultline_model::prelude::*;
 
-use super::{Coverage, Global, Knobs, Msg, MultiPaxos, Role, Server};
+use super::{Coverage, Global, Knobs, Msg, MultiPaxos, PROMISE, Role, Server};
 use crate::replicated_log::LogProtocol;
 use crate::replicated_log::display::{self as shared, slot_label};
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The slots named in the latest `Prepare` that this server promised.
+    promised_slots: Option<Coverage>,
+    /// The number of times that this server has completed phase 1.
+    prepares: u64,
+    /// The number of times that it has completed phase 2.
+    accepts: u64,
+    /// The latest ballot that it has led.
+    led_ballot: Option<u64>,
+    /// The number of slots that it knew to be chosen after its previous step.
+    chosen: usize,
+}
+
 impl ProtocolDisplay for MultiPaxos {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        let Some(server) = self.server() else { return };
+        if let Role::Candidate { slots, .. } | Role::Leader { slots, .. } = server.role {
+            display.promised_slots = Some(slots);
+        } else if let (Some(PROMISE), Trigger::Message(_, Msg::Prepare { slots, .. })) =
+            (step.rule, step.trigger)
+        {
+            display.promised_slots = Some(*slots);
+        }
+        let mut chosen = server.executed.len();
+        if let Role::Leader { proposals, .. } = &server.role {
+            display.prepares += u64::from(display.led_ballot != Some(server.promised));
+            display.led_ballot = Some(server.promised);
+            chosen += proposals.values().filter(|it| it.voters.len() >= step.cx.majority()).count();
+        }
+        if let Trigger::Message(_, Msg::Accepted { .. }) | Trigger::Persisted = step.trigger {
+            display.accepts += chosen.saturating_sub(display.chosen) as u64;
+        }
+        display.chosen = chosen;
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, _: &DisplayState) -> NodeSummary {
         let server = match self {
             MultiPaxos::Server(server) => server,
             MultiPaxos::Client(client) => return client.pending.summary(),
@@ -79,13 +116,11 @@ impl ProtocolDisplay for MultiPaxos {
     /// - `leader.round-trips`, the number of times that either phase was completed
     /// - `leader.queued`, the number of commands that are waiting for phase 1
     fn observables(global: &Global<'_>) -> Vec<Observable> {
-        let total = |count: fn(&Server) -> u64| -> u64 {
-            global.nodes().filter_map(|(_, node, _)| node.server()).map(count).sum()
-        };
+        let total = |count: fn(&DisplayState) -> u64| global.displays().map(count).sum::<u64>();
         let mut observables = shared::observables(global);
         observables.extend([
-            Observable::new("leader.prepares", total(|server| server.phases_completed.0[0])),
-            Observable::new("leader.round-trips", total(|server| server.phases_completed.0.iter().sum())),
+            Observable::new("leader.prepares", total(|it| it.prepares)),
+            Observable::new("leader.round-trips", total(|it| it.prepares + it.accepts)),
         ]);
         observables
     }
@@ -95,7 +130,7 @@ impl ProtocolDisplay for MultiPaxos {
 fn table(global: &Global<'_>) -> Figure {
     let node = |id| (global.node)(id).0;
     let decorate = |id, slot, card: Option<Card>| {
-        let is_promised = node(id).server()?.promised_slots.0.is_some_and(|slots| slots.contains(slot));
+        let is_promised = global.display(id).promised_slots.is_some_and(|slots| slots.contains(slot));
         card.or_else(|| is_promised.then(|| Card::new(tr!("promised")).hue(Hue::Gray)))
     };
     let remark = |id| {

@@ -59,12 +59,6 @@ pub struct Server {
     pub(super) replaced_votes: DisplayOnly<Vec<(u64, Vote)>>,
     #[serde(skip)]
     pub(super) majority: u16,
-    /// The slots named in the latest `Prepare` that this server promised.
-    #[serde(skip)]
-    pub(super) promised_slots: DisplayOnly<Option<Coverage>>,
-    /// The number of times that this server has completed phase 1, and phase 2, since booting.
-    #[serde(skip)]
-    pub(super) phases_completed: DisplayOnly<[u64; 2]>,
 }
 
 fn reset_timeout(cx: &mut Ctx<'_>) {
@@ -157,7 +151,6 @@ impl Server {
 
     /// Runs phase 1(b), and returns the votes to report.
     fn promise(&mut self, slots: Coverage, cx: &mut Ctx<'_>) -> Votes {
-        self.promised_slots.0 = Some(slots);
         self.persist(cx);
         reset_timeout(cx);
         let covered = self.votes.iter().filter(|&(&slot, _)| slots.contains(slot));
@@ -221,7 +214,6 @@ impl Server {
         let (knobs, first) = (cx.params(), self.executed_count() + 1);
         let next = reported.last_key_value().map_or(first, |(slot, _)| slot + 1);
         self.role = Role::Leader { slots, next, proposals: SortedMap::new() };
-        self.phases_completed.0[0] += 1;
         cx.because(match reported.len() as u64 {
             0 => LEAD,
             _ if !knobs.adopt_highest => IGNORE_VOTES,
@@ -300,27 +292,25 @@ impl Server {
         let replaced = earlier.iter().filter(|(slot, vote)| durable.votes.get(slot) != Some(vote));
         self.replaced_votes.0.extend(replaced.map(|(&slot, vote)| (slot, vote.clone())));
         let Role::Leader { proposals, .. } = &mut self.role else { return };
-        let mut newly_chosen = 0;
         for (slot, proposal) in proposals.iter_mut() {
             if durable.votes.get(slot).is_some_and(|vote| vote.epoch == self.promised) {
-                newly_chosen += u64::from(proposal.add_voter(cx.me(), cx.majority()));
+                proposal.voters.insert(cx.me());
             }
         }
-        self.execute_chosen(newly_chosen, cx);
+        self.execute_chosen(cx);
     }
 
     fn on_accepted(&mut self, from: NodeId, slot: u64, cx: &mut Ctx<'_>) {
         let Role::Leader { proposals, .. } = &mut self.role else { return };
         let Some(proposal) = proposals.get_mut(&slot) else { return };
         cx.because(COUNT_VOTE);
-        let newly_chosen = u64::from(proposal.add_voter(from, cx.majority()));
-        self.execute_chosen(newly_chosen, cx);
+        proposal.voters.insert(from);
+        self.execute_chosen(cx);
     }
 
     /// Executes chosen commands, stopping at the first slot that isn't chosen.
-    fn execute_chosen(&mut self, newly_chosen: u64, cx: &mut Ctx<'_>) {
+    fn execute_chosen(&mut self, cx: &mut Ctx<'_>) {
         let Role::Leader { proposals, .. } = &mut self.role else { return };
-        self.phases_completed.0[1] += newly_chosen;
         while let Some((&slot, proposal)) = proposals.first_key_value()
             && slot == self.executed.len() as u64 + 1
             && proposal.voters.len() >= cx.majority()
@@ -347,12 +337,5 @@ impl Server {
         cx.set_timer(Timer::Heartbeat, cx.params().heartbeat);
         // As an acceptor, this server has just heard from the leader too.
         reset_timeout(cx);
-    }
-}
-
-impl Proposal {
-    /// Records a vote, and returns `true` if it's the one that completes a majority.
-    fn add_voter(&mut self, voter: NodeId, majority: usize) -> bool {
-        self.voters.insert(voter) && self.voters.len() == majority
     }
 }

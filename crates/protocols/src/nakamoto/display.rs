@@ -4,6 +4,7 @@ use faultline_model::prelude::*;
 
 use super::attacker::PAYEE;
 use super::chain::{Block, Chain, Payment};
+use super::full_node::REORGANIZATION_DEPTH;
 use super::miner::power;
 use super::properties::{attacker, honest_chains, shop};
 use super::{ATTACKER, Attacker, FIRST_MINER, Knobs, Miner, Msg, Nakamoto, SHOP, Shop, figures};
@@ -11,10 +12,23 @@ use super::{ATTACKER, Attacker, FIRST_MINER, Knobs, Miner, Msg, Nakamoto, SHOP, 
 /// The colors of honest miners and their blocks, which repeat in larger networks.
 const MINER_HUES: [Hue; 4] = [Hue::Teal, Hue::Amber, Hue::Blue, Hue::Pink];
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The most blocks that this node has abandoned at once.
+    deepest_reorganization: i64,
+}
+
 impl ProtocolDisplay for Nakamoto {
+    type DisplayState = DisplayState;
+
     const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Graph);
 
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        display.deepest_reorganization =
+            step.samples(REORGANIZATION_DEPTH).fold(display.deepest_reorganization, i64::max);
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, _: &DisplayState) -> NodeSummary {
         match self {
             Nakamoto::Shop(shop) => shop_summary(shop, knobs),
             Nakamoto::Attacker(attacker) => attacker_summary(attacker, knobs),
@@ -87,7 +101,7 @@ impl ProtocolDisplay for Nakamoto {
     fn observables(global: &GlobalState<'_, Nakamoto>) -> Vec<Observable> {
         let (shop, attacker) = (shop(global), attacker(global));
         let tip = shop.node.chain.tip();
-        let deepest = global.nodes().map(|(_, state, _)| state.node().deepest_reorganization.0).max();
+        let deepest = global.displays().map(|display| display.deepest_reorganization).max();
         vec![
             Observable::new("chain.height", tip.height),
             Observable::new("chain.last-miner", tip.miner.map_or("none", |miner| global.name(miner))),

@@ -10,7 +10,9 @@ use super::{
     Ctx, Disk, EXTEND, KEEP_FIRST, KNOWN, Knobs, MINE, Msg, Nakamoto, REJECT_LINK, REJECT_SPEND, REJECT_WORK,
     RELAY_PAYMENT, REORGANIZE, REQUEST_BLOCKS, SERVE_BLOCKS,
 };
-use crate::display_only::DisplayOnly;
+
+/// The chart series of the number of blocks abandoned in each reorganization.
+pub(super) const REORGANIZATION_DEPTH: &str = "reorganization depth";
 
 /// The number of losing branches that a node remembers. It downloads an older one again if that overtakes.
 const MAX_BRANCHES: usize = 2;
@@ -23,8 +25,6 @@ pub struct FullNode {
     pub branches: Vec<Chain>,
     /// The payments that are waiting for a block.
     pub mempool: Vec<Payment>,
-    /// The most blocks that this node has abandoned at once.
-    pub deepest_reorganization: DisplayOnly<u32>,
     #[serde(skip)]
     pub(super) id: NodeId,
     #[serde(skip)]
@@ -39,7 +39,6 @@ impl FullNode {
             chain: chain.unwrap_or_else(Chain::genesis),
             branches: vec![],
             mempool: vec![],
-            deepest_reorganization: DisplayOnly(0),
             id,
             neighbors: cast
                 .iter()
@@ -155,8 +154,7 @@ impl FullNode {
         let abandoned = std::mem::replace(&mut self.chain, other);
         cx.because(if depth > 0 { REORGANIZE } else { EXTEND });
         if depth > 0 {
-            cx.measure("reorganization depth", depth.into());
-            self.deepest_reorganization.0 = self.deepest_reorganization.0.max(depth);
+            cx.measure(REORGANIZATION_DEPTH, depth.into());
             // The abandoned payments are pending again, unless the new chain spends their coins.
             self.mempool
                 .extend(abandoned.blocks_after(fork_height).into_iter().flat_map(|block| block.payments));

@@ -136,9 +136,6 @@ pub struct Coordinator {
     /// The latest transaction that passed validation, for the ghost history.
     #[serde(skip)]
     pub(super) validated: Option<Rc<Footprint>>,
-    /// Whether a request of the current phase has timed out.
-    #[serde(skip)]
-    pub(super) is_stalled: DisplayOnly<bool>,
     /// The stages reached in the latest event, for the ghost history's trace.
     #[serde(skip)]
     pub(super) milestones: DisplayOnly<Vec<Rc<Milestone>>>,
@@ -198,7 +195,6 @@ impl Coordinator {
             }
             (Timer::Retry, Phase::Backoff) => self.begin(cx),
             (Timer::Timeout, _) if !self.outstanding.is_empty() => {
-                self.is_stalled.0 = true;
                 cx.because(RETRANSMIT);
                 self.send_outstanding(cx);
             }
@@ -285,7 +281,7 @@ impl Coordinator {
 
     /// Starts a phase by sending its requests. A phase with none is skipped.
     fn enter(&mut self, phase: Phase, rule: RuleId, requests: Vec<(NodeId, Msg)>, cx: &mut Ctx<'_>) {
-        (self.phase, self.outstanding, self.is_stalled.0) = (phase, requests, false);
+        (self.phase, self.outstanding) = (phase, requests);
         cx.because(rule);
         self.send_outstanding(cx);
         self.advance(cx);

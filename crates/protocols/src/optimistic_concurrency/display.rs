@@ -7,13 +7,27 @@ use super::primary::Lock;
 use super::trace::Stage;
 use super::{
     Backup, Coordinator, Global, Knobs, LockMode, Mode, Msg, NAMED_KEYS, Object, Objects,
-    OptimisticConcurrency, Primary, Units, figures, primary_of,
+    OptimisticConcurrency, Primary, RETRANSMIT, Timer, Units, figures, primary_of,
 };
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// Whether a request of a coordinator's current phase has timed out.
+    is_stalled: bool,
+}
+
 impl ProtocolDisplay for OptimisticConcurrency {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        if step.timers_set().any(|timer| *timer == Timer::Timeout) {
+            display.is_stalled = step.rule == Some(RETRANSMIT);
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
-            Self::Coordinator(coordinator) => coordinator_summary(coordinator, knobs),
+            Self::Coordinator(coordinator) => coordinator_summary(coordinator, display, knobs),
             Self::Primary(primary) => primary_summary(primary, cast, knobs),
             Self::Backup(backup) => backup_summary(backup, knobs),
         }
@@ -35,7 +49,8 @@ impl ProtocolDisplay for OptimisticConcurrency {
         if !global.is_safe() {
             return None;
         }
-        let troubled = coordinators(global).filter(|(_, it)| it.retries() > 0 || it.is_stalled.0);
+        let troubled =
+            coordinators(global).filter(|&(id, it)| it.retries() > 0 || global.display(id).is_stalled);
         let Some((id, coordinator)) = troubled.max_by_key(|(_, it)| it.retries()) else {
             return Some(SystemVerdict::new(
                 Tone::Good,
@@ -169,7 +184,7 @@ fn object_cell(label: &str, objects: &Objects, is_committed: bool, knobs: &Knobs
     Cell::row(label, objects.iter().skip(objects.len().saturating_sub(3)).map(card))
 }
 
-fn coordinator_summary(coordinator: &Coordinator, knobs: &Knobs) -> NodeSummary {
+fn coordinator_summary(coordinator: &Coordinator, display: &DisplayState, knobs: &Knobs) -> NodeSummary {
     let has_committed = coordinator.committed == coordinator.stamp.number;
     let (role, hue) = match coordinator.phase {
         Phase::Idle if coordinator.reads.is_empty() => (msg!("idle"), Hue::Gray),
@@ -183,7 +198,7 @@ fn coordinator_summary(coordinator: &Coordinator, knobs: &Knobs) -> NodeSummary 
     };
     let mood = match coordinator.phase {
         Phase::Idle => Mood::Fine,
-        _ if coordinator.is_stalled.0 => Mood::Worried,
+        _ if display.is_stalled => Mood::Worried,
         _ => Mood::Busy,
     };
     NodeSummary::new(role, Body::Laptop, hue).mood(mood).cells(read_cells(&coordinator.reads, knobs)).cells([

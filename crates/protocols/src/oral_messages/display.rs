@@ -19,7 +19,9 @@ impl Order {
 }
 
 impl ProtocolDisplay for General {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         let lieutenant = match self {
             General::Lieutenant(lieutenant) => lieutenant,
             General::Traitor(_) => return NodeSummary::new(msg!("traitor"), Body::Server, Hue::Pink),

@@ -5,16 +5,33 @@ use faultline_model::{Bar, Lane, Lanes, Tally, TallyRow};
 
 use super::properties::{chosen_votes, is_safe};
 use super::{Acceptor, Global, Knobs, Learner, Msg, Paxos, Phase, Proposer, Vote};
-use crate::display_only::DisplayOnly;
 
 /// The number of recent ballots in the tally.
 const MAX_TALLY_ROWS: usize = 4;
 
 /// The number of ballots that a proposer records for its lane.
-pub(super) const MAX_BALLOTS_PER_LANE: usize = 12;
+const MAX_BALLOTS_PER_LANE: usize = 12;
+
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// A proposer's first few ballots since booting, each with the local time at which it started.
+    started: Vec<(u64, Time)>,
+}
 
 impl ProtocolDisplay for Paxos {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        // A proposer writes to disk only to start a ballot.
+        if let Self::Proposer(proposer) = self
+            && step.wrote_to_disk()
+            && display.started.len() < MAX_BALLOTS_PER_LANE
+        {
+            display.started.push((proposer.ballot, step.now));
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, _: &DisplayState) -> NodeSummary {
         match self {
             Self::Acceptor(acceptor) => acceptor.summary(knobs),
             Self::Proposer(proposer) => proposer.summary(knobs, cast),
@@ -243,15 +260,15 @@ fn lanes(global: &Global<'_>) -> Lanes {
         BallotStatus::Chosen => Card::new(text).hue(Hue::Green).solid(true),
         BallotStatus::TooLate => Card::new(text).hue(Hue::Red).struck_out(true),
     };
-    let lane = |(id, node, _): (NodeId, &Paxos, bool)| {
-        let Paxos::Proposer(Proposer { started: DisplayOnly(started), .. }) = node else { return None };
+    let lane = |id: NodeId| {
+        let started = &global.display(id).started;
         let true_time = |local: Time| global.true_time(id, local);
         let bar = |(index, &(ballot, start)): (usize, &(u64, Time))| Bar {
             start: true_time(start),
             end: started.get(index + 1).map(|next| true_time(next.1)),
             card: card(ballot.to_string(), count_votes(global, ballot).0).detail(tr!("ballot {ballot}")),
         };
-        Some(Lane { node: Some(id), bars: started.iter().enumerate().map(bar).collect(), ..Lane::default() })
+        Lane { node: Some(id), bars: started.iter().enumerate().map(bar).collect(), ..Lane::default() }
     };
     let key = [
         (tr!("in progress"), BallotStatus::Open),
@@ -259,7 +276,7 @@ fn lanes(global: &Global<'_>) -> Lanes {
         (tr!("chosen"), BallotStatus::Chosen),
     ];
     Lanes {
-        lanes: global.nodes().filter_map(lane).collect(),
+        lanes: global.cast.of_role("proposer").map(lane).collect(),
         key: key.map(|(text, status)| card(text.to_owned(), status)).to_vec(),
         ..Lanes::default()
     }

@@ -30,7 +30,6 @@ pub use self::acceptor::Acceptor;
 pub use self::learner::Learner;
 pub use self::properties::Ghost;
 pub use self::proposer::{Phase, Proposer};
-use crate::display_only::DisplayOnly;
 
 rules! {
     PREPARE = "prepare",
@@ -172,8 +171,7 @@ pub enum Paxos {
 }
 
 renamed!(nameless Durable, Acceptor, Vote, Msg, Timer, Op, Phase);
-renamed!(struct Proposer { first_ballot, input, pending_ops, ballot, highest_seen, phase, promises, proposal, chosen, started });
-renamed!(nameless DisplayOnly<Rc<Vec<(u64, Time)>>>);
+renamed!(struct Proposer { first_ballot, input, pending_ops, ballot, highest_seen, phase, promises, proposal, chosen });
 renamed!(struct Learner { accepted, learned });
 renamed!(
     enum Paxos {

@@ -1,17 +1,13 @@
 //! A proposer, which starts ballots in phase 1(a) and picks their values in phase 2(a).
 
-use std::rc::Rc;
-
 use faultline_model::Purpose;
 use faultline_model::prelude::*;
 
-use super::display::MAX_BALLOTS_PER_LANE;
 use super::{
     ABANDON, ADOPT_HIGHEST, ALREADY_CHOSEN, AWAIT_CHOSEN, COUNT_PROMISE, Ctx, Durable, IGNORE_ACCEPTED,
     LATE_PROMISE, LATE_REJECTION, Msg, Op, PREPARE, PROPOSE_OWN, RECOVER_PROPOSER, RETRY_PREPARE,
     SKIP_PREPARE, STOP_PROPOSING, Timer, Vote, WRONG_ROLE,
 };
-use crate::display_only::DisplayOnly;
 
 const RETRY_DELAY: Purpose = Purpose::new("paxos retry");
 
@@ -48,9 +44,6 @@ pub struct Proposer {
     pub proposal: Option<Symbol>,
     /// The chosen value, once known.
     pub chosen: Option<Symbol>,
-    /// The first few ballots since booting, each with the local time at which it started.
-    #[serde(skip)]
-    pub started: DisplayOnly<Rc<Vec<(u64, Time)>>>,
 }
 
 impl Proposer {
@@ -91,9 +84,6 @@ impl Proposer {
         }
         self.ballot = ballot;
         self.highest_seen = ballot;
-        if self.started.0.len() < MAX_BALLOTS_PER_LANE {
-            Rc::make_mut(&mut self.started.0).push((ballot, cx.monotonic_time()));
-        }
         self.phase = Phase::Preparing;
         self.promises.clear();
         self.proposal = None;

@@ -10,7 +10,9 @@ use super::{Client, Global, Knobs, Msg, Pbft, Replica, Request, Traitor, primary
 const MAX_CARDS: usize = 3;
 
 impl ProtocolDisplay for Pbft {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         match self {
             Pbft::Replica(replica) => replica.summary(knobs, cast),
             Pbft::Traitor(traitor) => traitor.summary(cast),

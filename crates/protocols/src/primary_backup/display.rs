@@ -9,7 +9,9 @@ use crate::recent_history;
 use crate::register::last_result_cell;
 
 impl ProtocolDisplay for PrimaryBackup {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         match self {
             PrimaryBackup::Server(server) => server.summary(knobs),
             PrimaryBackup::Client(Client { pending, last_result, .. }) => {

@@ -8,7 +8,9 @@ use crate::register::{self, Client, QuorumProtocol, Version};
 type Global<'a> = GlobalState<'a, QuorumRegister>;
 
 impl ProtocolDisplay for QuorumRegister {
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         match self {
             QuorumRegister::Replica(replica) => replica.summary(),
             QuorumRegister::Client(client) => client.summary(),

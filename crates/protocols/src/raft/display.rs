@@ -14,7 +14,9 @@ type Global<'a> = GlobalState<'a, Raft>;
 const MAX_COLUMNS: u64 = 12;
 
 impl ProtocolDisplay for Raft {
-    fn summary(&self, knobs: &RaftParams, cast: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, knobs: &RaftParams, cast: &Cast, _: &()) -> NodeSummary {
         let server = match self {
             Raft::Server(server) => server,
             Raft::Client(client @ Client { pending, target, queue, .. }) => {

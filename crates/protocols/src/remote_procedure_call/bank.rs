@@ -52,9 +52,6 @@ pub struct Bank {
     pub waiting: Vec<Job>,
     #[serde(skip)]
     pub(super) interleaving: DisplayOnly<Interleaving>,
-    /// The number of duplicates recognized since the bank last started.
-    #[serde(skip)]
-    pub(super) duplicates_caught: DisplayOnly<u32>,
 }
 
 impl Bank {
@@ -70,7 +67,6 @@ impl Bank {
             running: vec![None; cx.params().threads as usize],
             waiting: vec![],
             interleaving: DisplayOnly::default(),
-            duplicates_caught: DisplayOnly(0),
         };
         bank.completed.iter().for_each(|entry| schedule_expiry(entry.call, cx));
         bank
@@ -85,7 +81,6 @@ impl Bank {
     fn reply_if_duplicate(&mut self, job: &Job, thread: Option<usize>, cx: &mut Ctx<'_>) -> bool {
         let Some(balance) = self.recorded_result(job.call) else { return false };
         cx.because(RESEND_REPLY);
-        self.duplicates_caught.0 += 1;
         if let Some(thread) = thread {
             self.interleaving.0.record(thread, Step::Hit);
         }

@@ -4,31 +4,17 @@ use faultline_model::prelude::*;
 
 use super::{CALL, Ctx, LATE_REPLY, Msg, Op, RAISE, RETURN};
 
-pub(super) fn call(
-    pending: &mut Vec<OpId>,
-    succeeded: &mut Option<bool>,
-    id: OpId,
-    op: Op,
-    cx: &mut Ctx<'_>,
-) {
+pub(super) fn call(pending: &mut Vec<OpId>, id: OpId, op: Op, cx: &mut Ctx<'_>) {
     cx.because(CALL);
-    *succeeded = None;
     pending.push(id);
     cx.send(cx.cast().node_with_role("stub"), Msg::Call { call: id, op });
 }
 
 /// Completes a call with its result, or with an exception if there is no balance.
-pub(super) fn on_return(
-    pending: &mut Vec<OpId>,
-    succeeded: &mut Option<bool>,
-    call: OpId,
-    balance: Option<u64>,
-    cx: &mut Ctx<'_>,
-) {
+pub(super) fn on_return(pending: &mut Vec<OpId>, call: OpId, balance: Option<u64>, cx: &mut Ctx<'_>) {
     if !pending.contains(&call) {
         return cx.because(LATE_REPLY);
     }
-    *succeeded = Some(balance.is_some());
     cx.because(if balance.is_some() { RETURN } else { RAISE });
     pending.retain(|&other| other != call);
     let success = |balance| Response::Done(format!("balance {balance}").into());

@@ -5,7 +5,7 @@
 use faultline_model::{OpRecord, prelude::*};
 
 use super::properties::{Global, bank, credits, is_confirmed, miscounted_credit};
-use super::{Bank, Dedup, Knobs, Msg, Op, RemoteProcedureCall, Stub};
+use super::{Bank, CALL, COMPLETE, Dedup, GIVE_UP, Knobs, Msg, Op, RAISE, RETURN, RemoteProcedureCall, Stub};
 
 /// The most charges that fit in a row of the bank's summary.
 const MAX_CHARGES: usize = 3;
@@ -14,15 +14,37 @@ const MAX_KEYS: usize = 2;
 /// The dollars in the payer's account before the first charge.
 const OPENING_FUNDS: u64 = 100;
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// Whether the last call to finish got a reply. A client forgets this when it calls again.
+    succeeded: Option<bool>,
+    /// The number of duplicates recognized since the bank last started.
+    duplicates_caught: u32,
+}
+
 impl ProtocolDisplay for RemoteProcedureCall {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        match step.rule {
+            Some(CALL) => display.succeeded = None,
+            Some(COMPLETE | RETURN) => display.succeeded = Some(true),
+            Some(GIVE_UP | RAISE) => display.succeeded = Some(false),
+            _ => {}
+        }
+        let repeats =
+            step.sent().filter(|(_, msg)| matches!(msg, Msg::Reply { is_repeat, .. } if is_repeat.0));
+        display.duplicates_caught += repeats.count() as u32;
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
-            Self::Stub(stub) => stub_summary(stub, knobs),
+            Self::Stub(stub) => stub_summary(stub, display, knobs),
             Self::Bank(bank) => bank_summary(bank, knobs),
-            Self::Client { pending, succeeded } => {
+            Self::Client { pending } => {
                 let (role, mood) =
                     if pending.is_empty() { ("program", Mood::Fine) } else { ("calling", Mood::Busy) };
-                let result = succeeded.0.map(|succeeded| Cell::row("result", [result_card(succeeded)]));
+                let result = display.succeeded.map(|succeeded| Cell::row("result", [result_card(succeeded)]));
                 NodeSummary::new(role, Body::Laptop, Hue::Gray).mood(mood).cells(result)
             }
         }
@@ -95,7 +117,7 @@ impl ProtocolDisplay for RemoteProcedureCall {
     /// - `duplicates.caught`, the duplicates that the bank has recognized since it last started
     /// - `threads.busy`, and `threads.past-check` for those that won't check their call's ID again
     fn observables(global: &Global<'_>) -> Vec<Observable> {
-        let (_, bank) = bank(global);
+        let (id, bank) = bank(global);
         let is_charged_with_error = |record: &OpRecord<Self>| {
             record.returned.is_some() && !is_confirmed(record) && bank.has_charged(record.id)
         };
@@ -105,18 +127,18 @@ impl ProtocolDisplay for RemoteProcedureCall {
                 "payments.charged-with-error",
                 credits(global).filter(|(record, _)| is_charged_with_error(record)).count(),
             ),
-            Observable::new("duplicates.caught", bank.duplicates_caught.0),
+            Observable::new("duplicates.caught", global.display(id).duplicates_caught),
         ]
     }
 }
 
-fn stub_summary(stub: &Stub, knobs: &Knobs) -> NodeSummary {
+fn stub_summary(stub: &Stub, display: &DisplayState, knobs: &Knobs) -> NodeSummary {
     let latest = stub.calls.last();
     let (mood, status) = match latest {
         Some(call) if call.attempts > 1 => (Mood::Worried, Some(Card::new(tr!("retrying")))),
         Some(_) => (Mood::Busy, Some(Card::new(tr!("waiting")))),
-        None if stub.succeeded.0 == Some(false) => (Mood::Worried, Some(result_card(false))),
-        None => (Mood::Fine, stub.succeeded.0.map(result_card)),
+        None if display.succeeded == Some(false) => (Mood::Worried, Some(result_card(false))),
+        None => (Mood::Fine, display.succeeded.map(result_card)),
     };
     let key = latest.filter(|_| knobs.dedup != Dedup::Off).map(|last| Cell::row("id", [key_card(last.call)]));
     let attempts = latest.map(|last| {

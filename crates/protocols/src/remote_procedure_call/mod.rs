@@ -150,12 +150,7 @@ pub enum Timer {
 pub enum RemoteProcedureCall {
     Stub(Stub),
     Bank(Bank),
-    Client {
-        pending: Vec<OpId>,
-        /// Whether the latest call succeeded, or `None` if it hasn't returned.
-        #[serde(skip)]
-        succeeded: DisplayOnly<Option<bool>>,
-    },
+    Client { pending: Vec<OpId> },
 }
 
 type Ctx<'a> = Cx<'a, RemoteProcedureCall>;
@@ -206,7 +201,7 @@ impl Protocol for RemoteProcedureCall {
         match cx.role() {
             "stub" => Self::Stub(Stub::default()),
             "bank" => Self::Bank(Bank::boot(disk, cx)),
-            _ => Self::Client { pending: vec![], succeeded: DisplayOnly(None) },
+            _ => Self::Client { pending: vec![] },
         }
     }
 
@@ -215,8 +210,8 @@ impl Protocol for RemoteProcedureCall {
             (Self::Stub(stub), Msg::Call { call, op }) => stub.on_call(from, call, op, cx),
             (Self::Stub(stub), Msg::Reply { call, balance, .. }) => stub.on_reply(call, balance, cx),
             (Self::Bank(bank), Msg::Request { call, op, .. }) => bank.on_request(Job { from, call, op }, cx),
-            (Self::Client { pending, succeeded }, Msg::Return { call, balance }) => {
-                client::on_return(pending, &mut succeeded.0, call, balance, cx);
+            (Self::Client { pending }, Msg::Return { call, balance }) => {
+                client::on_return(pending, call, balance, cx);
             }
             _ => cx.because(UNEXPECTED),
         }
@@ -232,8 +227,8 @@ impl Protocol for RemoteProcedureCall {
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        if let Self::Client { pending, succeeded } = self {
-            client::call(pending, &mut succeeded.0, id, op, cx);
+        if let Self::Client { pending } = self {
+            client::call(pending, id, op, cx);
         }
     }
 

@@ -18,9 +18,6 @@ pub struct PendingCall {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Stub {
     pub calls: Vec<PendingCall>,
-    /// Whether the last call to finish got a reply, or `None` if none has finished.
-    #[serde(skip)]
-    pub(super) succeeded: DisplayOnly<Option<bool>>,
 }
 
 impl Stub {
@@ -55,7 +52,6 @@ impl Stub {
             return self.send_request(index, cx);
         }
         cx.because(GIVE_UP);
-        self.succeeded.0 = Some(false);
         let pending = self.calls.remove(index);
         cx.send(pending.client, Msg::Return { call, balance: None });
     }
@@ -63,7 +59,6 @@ impl Stub {
     pub(super) fn on_reply(&mut self, call: OpId, balance: u64, cx: &mut Ctx<'_>) {
         let Some(index) = self.find(call) else { return cx.because(LATE_REPLY) };
         cx.because(COMPLETE);
-        self.succeeded.0 = Some(true);
         let pending = self.calls.remove(index);
         cx.cancel_timer(Timer::Timeout(call));
         cx.send(pending.client, Msg::Return { call, balance: Some(balance) });

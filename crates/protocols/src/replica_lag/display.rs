@@ -9,7 +9,9 @@ use super::{Client, Entry, Global, Knobs, Msg, Op, ReplicaLag, Server, Write};
 use crate::recent_history;
 
 impl ProtocolDisplay for ReplicaLag {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, _: &Cast, _: &()) -> NodeSummary {
         match self {
             ReplicaLag::Server(server) => server.summary(),
             ReplicaLag::Client(client) => client.summary(),

@@ -16,7 +16,7 @@ pub(super) fn load_page(pending: &mut Vec<OpId>, page: OpId, cx: &mut Ctx<'_>) {
 }
 
 /// Handles the gateway's response at the browser.
-pub(super) fn on_page(pending: &mut Vec<OpId>, shown: &mut Option<Ret>, msg: Msg, cx: &mut Ctx<'_>) {
+pub(super) fn on_page(pending: &mut Vec<OpId>, msg: Msg, cx: &mut Ctx<'_>) {
     let Msg::Page { page, outcome, .. } = msg else {
         return cx.because(UNEXPECTED);
     };
@@ -38,6 +38,5 @@ pub(super) fn on_page(pending: &mut Vec<OpId>, shown: &mut Option<Ret>, msg: Msg
             Ret::Likes(field.decode())
         }
     };
-    *shown = Some(ret.clone());
     cx.reply(page, ret);
 }

@@ -3,28 +3,27 @@
 use faultline_model::{Bar, Lane, Lanes, format, prelude::*};
 
 use super::properties::page_loads;
-use super::{BATCH_DELAY, Database, Field, Gateway, Knobs, LIKES, Msg, PAGE_TIMEOUT, RequestChain, Ret};
+use super::{
+    BATCH_DELAY, CALL_USER_SERVICE, Database, Field, Gateway, Knobs, LATE_REPLY, LIKES, Msg, PAGE_TIMEOUT,
+    RequestChain, Ret,
+};
 
 /// The most photo requests that the timeline shows.
 const MAX_REQUESTS: usize = 8;
 
 /// The gateway's progress on the page that was requested last.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Progress {
-    pub page: Option<OpId>,
+struct Progress {
+    page: Option<OpId>,
     /// The number of photos that have arrived.
-    pub fetched: u64,
+    fetched: u64,
     /// The local times of the first photo requests and of their replies.
     requests: Vec<(Time, Option<Time>)>,
 }
 
 impl Progress {
-    pub fn new(page: OpId) -> Progress {
-        Progress { page: Some(page), ..Progress::default() }
-    }
-
     /// Records the reply to call `number`, and the request that follows it unless the page is complete.
-    pub fn record_reply(&mut self, number: u64, photos: u64, now: Time) {
+    fn record_reply(&mut self, number: u64, photos: u64, now: Time) {
         self.fetched = number;
         if let Some((_, replied)) = self.requests.last_mut() {
             replied.get_or_insert(now);
@@ -35,10 +34,41 @@ impl Progress {
     }
 }
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// Whether an encrypted request has been intercepted.
+    has_ciphertext: bool,
+    /// The result of the last completed page load.
+    shown: Option<Ret>,
+    progress: Progress,
+    is_user_service: bool,
+}
+
 impl ProtocolDisplay for RequestChain {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        display.is_user_service = step.cx.role() == "user service";
+        let Trigger::Message(_, msg) = step.trigger else { return };
+        match (step.rule, msg) {
+            (Some(CALL_USER_SERVICE), &Msg::Get { page, .. }) => {
+                display.progress = Progress { page: Some(page), ..Progress::default() };
+            }
+            (Some(LATE_REPLY), _) => {}
+            (_, &(Msg::Reply { page, number, .. } | Msg::BatchReply { page, number, .. }))
+                if display.progress.page == Some(page) =>
+            {
+                display.progress.record_reply(number, step.cx.params().photos, step.now);
+            }
+            (_, Msg::Page { .. }) => display.shown = step.completed().next().map(|(_, ret)| ret.clone()),
+            (_, Msg::Intercepted(None)) => display.has_ciphertext = true,
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
-            RequestChain::Gateway(Gateway { pages, photo_service, progress }) => {
+            RequestChain::Gateway(Gateway { pages, photo_service }) => {
                 let mood = match pages.len() as u64 {
                     0 => Mood::Fine,
                     count if count >= knobs.max_pending => Mood::Overloaded,
@@ -47,7 +77,7 @@ impl ProtocolDisplay for RequestChain {
                 NodeSummary::new("web server", Body::Server, Hue::Amber)
                     .mood(mood)
                     .cells([Cell::level("pages", pages.len() as u64, knobs.max_pending)])
-                    .cells([Cell::level("photos", progress.0.fetched, knobs.photos)])
+                    .cells([Cell::level("photos", display.progress.fetched, knobs.photos)])
                     .cell_if(knobs.administrators > 1, "timeout", format::duration(PAGE_TIMEOUT.0))
                     .cell_if(knobs.address_lifetime > Duration::ZERO, "address", cast.name(*photo_service))
                     .timer_arc("deadline")
@@ -59,7 +89,7 @@ impl ProtocolDisplay for RequestChain {
                 NodeSummary::new(role, Body::Server, hue)
                     .cells(reversed)
                     .cells(service.moved.then(moved_photos_cell))
-                    .cell_if(service.is_user_service.0, "likes", LIKES)
+                    .cell_if(display.is_user_service, "likes", LIKES)
                     .timer_arc("move")
             }
             RequestChain::Database(Database { batch, .. }) => {
@@ -69,17 +99,17 @@ impl ProtocolDisplay for RequestChain {
                     .cell_if(knobs.administrators > 1, "delay", format::duration(BATCH_DELAY.0))
                     .timer_arc("flush")
             }
-            RequestChain::Eavesdropper { token, has_ciphertext } => {
+            RequestChain::Eavesdropper { token } => {
                 let (role, hue) =
                     if knobs.eavesdropper { ("eavesdropper", Hue::Pink) } else { ("absent", Hue::Gray) };
-                NodeSummary::new(role, Body::Laptop, hue).cells(token_cell(*token, has_ciphertext.0))
+                NodeSummary::new(role, Body::Laptop, hue).cells(token_cell(*token, display.has_ciphertext))
             }
-            RequestChain::Browser { pending, shown } => {
+            RequestChain::Browser { pending } => {
                 let (role, mood) =
                     if pending.is_empty() { ("client", Mood::Fine) } else { ("spinner", Mood::Busy) };
                 NodeSummary::new(role, Body::Phone, Hue::Gray)
                     .mood(mood)
-                    .cells(browser_cells(!pending.is_empty(), shown.0.as_ref()))
+                    .cells(browser_cells(!pending.is_empty(), display.shown.as_ref()))
             }
         }
     }
@@ -132,8 +162,9 @@ impl ProtocolDisplay for RequestChain {
             }
         }
         let tenths = (elapsed_us + 50_000) / 100_000;
-        let bytes = progress(global).map_or(0, |progress| progress.fetched * global.params.photo_size);
-        let requests = progress(global).map_or(&[][..], |progress| &progress.requests);
+        let Progress { fetched, requests, .. } =
+            &global.display(global.cast.node_with_role("gateway")).progress;
+        let bytes = fetched * global.params.photo_size;
         let round_trip_us =
             requests.first().and_then(|&(sent, replied)| Some(replied?.since(sent).0)).unwrap_or(0);
         vec![
@@ -176,18 +207,11 @@ fn moved_photos_cell() -> Cell {
 
 type Global<'a> = GlobalState<'a, RequestChain>;
 
-fn progress<'a>(global: &Global<'a>) -> Option<&'a Progress> {
-    match (global.node)(global.cast.node_with_role("gateway")).0 {
-        RequestChain::Gateway(gateway) => Some(&gateway.progress.0),
-        _ => None,
-    }
-}
-
 /// Draws the latest page as a waterfall: a lane for each photo, with a bar from its request to the reply. Batched
 /// photos share one request. A finished bar shows the size of a large photo, and is red if the reply missed the objective.
 fn timeline(global: &Global<'_>) -> Option<Figure> {
     let id = global.cast.node_with_role("gateway");
-    let (knobs, requests) = (global.params, &progress(global)?.requests);
+    let (knobs, requests) = (global.params, &global.display(id).progress.requests);
     let start = requests.first().map_or(global.now.0, |&(sent, _)| global.true_time(id, sent));
     let target = start + knobs.objective.0;
     let size = match knobs.photo_size / 100_000 {

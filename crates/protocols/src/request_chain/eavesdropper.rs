@@ -2,8 +2,7 @@
 
 use super::{Ctx, INTERCEPT_ENCRYPTED, INTERCEPT_PLAINTEXT, Msg, UNEXPECTED};
 
-pub(super) fn on_message(token: &mut Option<u32>, has_ciphertext: &mut bool, msg: &Msg, cx: &mut Ctx<'_>) {
-    *has_ciphertext |= matches!(msg, Msg::Intercepted(None));
+pub(super) fn on_message(token: &mut Option<u32>, msg: &Msg, cx: &mut Ctx<'_>) {
     match msg {
         Msg::Intercepted(Some(plaintext)) => {
             cx.because(INTERCEPT_PLAINTEXT);

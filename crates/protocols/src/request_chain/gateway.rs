@@ -2,12 +2,10 @@
 
 use faultline_model::prelude::*;
 
-use super::display::Progress;
 use super::{
     BATCH, CALL_USER_SERVICE, Ctx, DUPLICATE, FAIL, Field, LATE_REPLY, LOOK_UP, LOOP, Msg, PAGE_TIMEOUT, Ret,
     SEND_PAGE, TIME_OUT, Timer, UNEXPECTED,
 };
-use crate::display_only::DisplayOnly;
 
 /// A page that the gateway is building.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -26,8 +24,6 @@ pub struct Gateway {
     /// The cached address of the photo service.
     pub photo_service: NodeId,
     pub pages: Vec<PendingPage>,
-    #[serde(skip)]
-    pub(super) progress: DisplayOnly<Progress>,
 }
 
 impl Gateway {
@@ -35,11 +31,7 @@ impl Gateway {
         if cx.params().address_lifetime > Duration::ZERO && cx.params().extra_nodes {
             cx.set_timer(Timer::Lookup, cx.params().address_lifetime);
         }
-        Gateway {
-            photo_service: cx.cast().node_with_role("photo service"),
-            pages: vec![],
-            progress: DisplayOnly::default(),
-        }
+        Gateway { photo_service: cx.cast().node_with_role("photo service"), pages: vec![] }
     }
 
     /// Queries the service registry and schedules the next lookup.
@@ -56,7 +48,6 @@ impl Gateway {
             }
             Msg::Get { page, .. } => {
                 cx.because(CALL_USER_SERVICE);
-                self.progress.0 = Progress::new(page);
                 self.pages.push(PendingPage { page, browser: from, call: 0, field: None });
                 cx.send(cx.cast().node_with_role("user service"), Msg::Call { page, number: 0 });
                 if cx.params().administrators > 1 {
@@ -85,9 +76,6 @@ impl Gateway {
         let Some(pending) = self.pages.iter_mut().find(awaits_reply) else {
             return cx.because(LATE_REPLY);
         };
-        if self.progress.0.page == Some(page) {
-            self.progress.0.record_reply(number, photos, cx.monotonic_time());
-        }
         let likes = *pending.field.get_or_insert(field);
         if number == photos {
             cx.because(SEND_PAGE);

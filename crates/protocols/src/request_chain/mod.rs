@@ -25,7 +25,6 @@ pub use self::database::{Database, Query};
 pub use self::field::Field;
 pub use self::gateway::{Gateway, PendingPage};
 pub use self::service::Service;
-use crate::display_only::DisplayOnly;
 
 rules! {
     WAIT = "wait", "runs “page = await get(url)” and waits with no timeout",
@@ -202,18 +201,8 @@ pub enum RequestChain {
     Gateway(Gateway),
     Service(Service),
     Database(Database),
-    Eavesdropper {
-        token: Option<u32>,
-        /// Whether an encrypted request has been intercepted.
-        #[serde(skip)]
-        has_ciphertext: DisplayOnly<bool>,
-    },
-    Browser {
-        pending: Vec<OpId>,
-        /// The result of the last completed page load.
-        #[serde(skip)]
-        shown: DisplayOnly<Option<Ret>>,
-    },
+    Eavesdropper { token: Option<u32> },
+    Browser { pending: Vec<OpId> },
 }
 
 type Ctx<'a> = Cx<'a, RequestChain>;
@@ -275,8 +264,8 @@ impl Protocol for RequestChain {
                 photo_service: cx.cast().node_with_role("photo service"),
                 batch: vec![],
             }),
-            "eavesdropper" => RequestChain::Eavesdropper { token: None, has_ciphertext: DisplayOnly(false) },
-            "browser" => RequestChain::Browser { pending: vec![], shown: DisplayOnly(None) },
+            "eavesdropper" => RequestChain::Eavesdropper { token: None },
+            "browser" => RequestChain::Browser { pending: vec![] },
             _ => RequestChain::Service(Service::boot(cx)),
         }
     }
@@ -286,12 +275,8 @@ impl Protocol for RequestChain {
             RequestChain::Gateway(gateway) => gateway.on_message(from, msg, cx),
             RequestChain::Service(service) => service.on_message(from, msg, cx),
             RequestChain::Database(database) => database.on_message(from, msg, cx),
-            RequestChain::Eavesdropper { token, has_ciphertext } => {
-                return eavesdropper::on_message(token, &mut has_ciphertext.0, &msg, cx);
-            }
-            RequestChain::Browser { pending, shown } => {
-                return browser::on_page(pending, &mut shown.0, msg, cx);
-            }
+            RequestChain::Eavesdropper { token } => return eavesdropper::on_message(token, &msg, cx),
+            RequestChain::Browser { pending } => return browser::on_page(pending, msg, cx),
         }
         // Parsing keeps the server busy, so later messages queue up.
         cx.work(cx.params().parse_time);

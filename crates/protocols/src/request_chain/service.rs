@@ -6,7 +6,6 @@ use super::{
     ByteOrder, Ctx, Field, LIKES, MOVE, Msg, QUERY_DATABASE, REPLY, Ret, SEND_ORIGINAL, STALE_ADDRESS, Timer,
     UNEXPECTED, UPGRADE,
 };
-use crate::display_only::DisplayOnly;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -14,8 +13,6 @@ pub struct Service {
     pub moved: bool,
     /// Whether this service encodes numbers as little-endian.
     pub little_endian: bool,
-    #[serde(skip)]
-    pub(super) is_user_service: DisplayOnly<bool>,
 }
 
 impl Service {
@@ -23,9 +20,8 @@ impl Service {
         if cx.role() == "photo service" && cx.params().move_after > Duration::ZERO {
             cx.set_timer(Timer::Move, cx.params().move_after);
         }
-        let is_user_service = cx.role() == "user service";
-        let little_endian = is_user_service && cx.params().byte_order == ByteOrder::Mixed;
-        Service { moved: false, little_endian, is_user_service: DisplayOnly(is_user_service) }
+        let little_endian = cx.role() == "user service" && cx.params().byte_order == ByteOrder::Mixed;
+        Service { moved: false, little_endian }
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {

@@ -4,9 +4,8 @@ use faultline_model::Purpose;
 use faultline_model::prelude::*;
 
 use super::{
-    COMPLETE, Ctx, Disk, IGNORE, Msg, ORCHESTRATOR, OrderId, Outcome, PLACE_ORDER, REPEAT_ORDER, Step, Timer,
+    COMPLETE, Ctx, Disk, IGNORE, Msg, ORCHESTRATOR, OrderId, PLACE_ORDER, REPEAT_ORDER, Step, Timer,
 };
-use crate::display_only::DisplayOnly;
 
 const SHOPPING: Purpose = Purpose::new("background order");
 /// A customer's timeout as a multiple of the orchestrator's, since an order takes several requests.
@@ -19,20 +18,11 @@ struct PendingOrder {
     is_deliverable: bool,
 }
 
-/// The latest reply that a customer has received.
-#[derive(Clone, Copy, Debug)]
-pub enum LastReply {
-    Order(Outcome),
-    Stock(i64),
-}
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Customer {
     order_count: u32,
     orders: SortedMap<OrderId, PendingOrder>,
     checks: SortedSet<OpId>,
-    #[serde(skip)]
-    pub(super) last_reply: DisplayOnly<Option<LastReply>>,
 }
 
 impl Customer {
@@ -83,19 +73,18 @@ impl Customer {
     }
 
     pub(super) fn on_message(&mut self, msg: &Msg, cx: &mut Ctx<'_>) {
-        let (op, reply, result) = match *msg {
+        let (op, result) = match *msg {
             Msg::Outcome { order, outcome } => {
                 let Some(pending) = self.orders.remove(&order) else { return cx.because(IGNORE) };
-                (pending.op, LastReply::Order(outcome), outcome.name().to_owned())
+                (pending.op, outcome.name().to_owned())
             }
             Msg::InStock { op, count } if self.checks.contains(&op) => {
                 self.checks.remove(&op);
-                (Some(op), LastReply::Stock(count), count.to_string())
+                (Some(op), count.to_string())
             }
             _ => return cx.because(IGNORE),
         };
         cx.because(COMPLETE);
-        self.last_reply.0 = Some(reply);
         if let Some(op) = op {
             cx.reply(op, Response::Done(result.as_str().into()));
         }

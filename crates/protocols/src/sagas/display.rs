@@ -2,10 +2,11 @@
 
 use faultline_model::prelude::*;
 
-use super::customer::LastReply;
 use super::orchestrator::Phase;
 use super::properties::{orchestrator, service};
-use super::{Customer, Global, Knobs, Msg, ORCHESTRATOR, Orchestrator, Outcome, PRICE, Sagas, Service, Step};
+use super::{
+    COMPLETE, Customer, Global, Knobs, Msg, ORCHESTRATOR, Orchestrator, Outcome, PRICE, Sagas, Service, Step,
+};
 
 const STEP: Hue = Hue::Blue;
 const COMPENSATION: Hue = Hue::Amber;
@@ -25,12 +26,26 @@ pub enum Entry {
     Cancellation,
 }
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The latest reply that a customer has accepted.
+    last_reply: Option<Msg>,
+}
+
 impl ProtocolDisplay for Sagas {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        if let (Some(COMPLETE), Trigger::Message(_, reply)) = (step.rule, step.trigger) {
+            display.last_reply = Some(reply.clone());
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             Sagas::Orchestrator(orchestrator) => orchestrator_summary(orchestrator),
             Sagas::Service(service) => service_summary(service, knobs, cast),
-            Sagas::Customer(customer) => customer_summary(customer),
+            Sagas::Customer(customer) => customer_summary(customer, display),
         }
     }
 
@@ -174,11 +189,12 @@ fn entry_card(step: Step, entry: Entry) -> Card {
     Card::new(text).hue(hue).struck_out(matches!(entry, Entry::SkippedStep | Entry::SkippedCompensation))
 }
 
-fn customer_summary(customer: &Customer) -> NodeSummary {
-    let cell = customer.last_reply.0.map(|reply| match reply {
-        LastReply::Order(outcome) => Cell::new(msg!("order"), outcome.name()),
-        LastReply::Stock(count) => Cell::new(msg!("sees"), availability(count)),
-    });
+fn customer_summary(customer: &Customer, display: &DisplayState) -> NodeSummary {
+    let cell = match display.last_reply {
+        Some(Msg::Outcome { outcome, .. }) => Some(Cell::new(msg!("order"), outcome.name())),
+        Some(Msg::InStock { count, .. }) => Some(Cell::new(msg!("sees"), availability(count))),
+        _ => None,
+    };
     let mood = if customer.is_waiting() { Mood::Busy } else { Mood::Fine };
     NodeSummary::new(msg!("customer"), Body::Phone, Hue::Slate).mood(mood).cells(cell)
 }

@@ -7,7 +7,9 @@ use super::{Knobs, Msg, Recording, Snapshot};
 use crate::all_clear::all_clear;
 
 impl ProtocolDisplay for Snapshot {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, _: &Cast, _: &()) -> NodeSummary {
         let last = self.recordings.values().last();
         let summary = match last {
             None => NodeSummary::new("process", Body::Bank, Hue::Blue),

@@ -6,24 +6,47 @@ use super::client::Client;
 use super::leader::Leader;
 use super::properties::{Inversion, check_others};
 use super::replica::{Replica, Role, Store};
-use super::{Knobs, Msg, Outcome, Row, SHARD_NAMES, Sharding, Spanner, Writes, timeline};
+use super::timeline::Commits;
+use super::{Knobs, Msg, Outcome, Row, SHARD_NAMES, SYNCHRONIZE, Sharding, Spanner, Writes, timeline};
 
 pub type Global<'a> = GlobalState<'a, Spanner>;
 
 const MAX_CARDS: usize = 3;
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The clock's uncertainty as of the node's last message or timer.
+    epsilon: Duration,
+    pub(super) commits: Commits,
+}
+
 impl ProtocolDisplay for Spanner {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
-        let summary = match self {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        let Spanner::Replica(replica) = self else { return };
+        let truetime = &replica.store.truetime;
+        // A correction takes effect only after this step, so the clock still has its old reading.
+        let clock =
+            if step.rule == Some(SYNCHRONIZE) { truetime.synchronized_at } else { step.cx.time_of_day() };
+        if !matches!(step.trigger, Trigger::Request(_) | Trigger::Persisted) {
+            display.epsilon = truetime.epsilon(clock, step.cx.params());
+        }
+        display.commits.update(replica, step);
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
+        match self {
             Spanner::TimeMaster {} => NodeSummary::new(msg!("time master"), Body::Clock, Hue::Gray),
-            Spanner::Replica(replica) => replica_summary(replica),
-            Spanner::Client(client) => return client_summary(client),
-        };
-        summary.cells(self.truetime().map(|truetime| {
-            // Without TrueTime, the clock is taken as exact.
-            let micros = if knobs.truetime { truetime.displayed.0.0 } else { 0 };
-            Cell::interval("ε", format::short_millis(micros), -(micros as i64), micros as i64)
-        }))
+            Spanner::Replica(replica) => {
+                // Without TrueTime, the clock is taken as exact.
+                let micros = if knobs.truetime { display.epsilon.0 } else { 0 };
+                let epsilon =
+                    Cell::interval("ε", format::short_millis(micros), -(micros as i64), micros as i64);
+                replica_summary(replica, display).cells([epsilon])
+            }
+            Spanner::Client(client) => client_summary(client),
+        }
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
@@ -114,9 +137,10 @@ impl ProtocolDisplay for Spanner {
         let sharding = Sharding::of(global.params, global.cast);
         for (shard, name) in (0..sharding.shards).zip(SHARD_NAMES) {
             let newest = newest_leader(global, shard);
-            let (leader, epsilon, wait) = newest.map_or(("none", 0, 0), |(node, store, leader)| {
+            let (leader, epsilon, wait) = newest.map_or(("none", 0, 0), |(node, store, _)| {
+                let wait = global.display(node).commits.last_wait;
                 let clock = (global.clock)(node).local(global.now);
-                (global.name(node), store.truetime.epsilon(clock, global.params).0, leader.last_wait.0.0)
+                (global.name(node), store.truetime.epsilon(clock, global.params).0, wait.0)
             });
             let interval = newest.and_then(|(node, ..)| timeline::interval_at(global, node, global.now));
             let (earliest, latest) = interval.map_or((0, 0), |it| (it.earliest.0, it.latest.0));
@@ -151,7 +175,7 @@ fn row_card(Row { key, value, .. }: &Row) -> Card {
     Card { detail: text.clone(), text, ..Card::value(value) }
 }
 
-fn replica_summary(replica: &Replica) -> NodeSummary {
+fn replica_summary(replica: &Replica, display: &DisplayState) -> NodeSummary {
     let tablet = &replica.store.tablet;
     let summary = match &replica.role {
         Role::Follower => NodeSummary::new(msg!("follower"), Body::Database, Hue::Blue),
@@ -168,7 +192,7 @@ fn replica_summary(replica: &Replica) -> NodeSummary {
         let row = tablet.read_latest(key);
         row_card(&row).tag(stamp(row.timestamp.unwrap_or_default()))
     };
-    let wait_us = if let Role::Leader(leader) = &replica.role { leader.last_wait.0.0 } else { 0 };
+    let wait_us = display.commits.last_wait.0;
     let wait = Cell::new(msg!("waited"), format!("{} ms", rounded_millis(wait_us))).detail();
     summary.cells([Cell::row(msg!("data"), tablet.versions.keys().take(MAX_CARDS).map(card)), wait])
 }

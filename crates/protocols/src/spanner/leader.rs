@@ -12,9 +12,12 @@ use super::replica::Store;
 use super::tablet::{Prepared, Record, just_before};
 use super::{
     ABORT, ADVANCE, COMMIT, COMMIT_WAIT, COUNT, CommitRequest, Ctx, LEASE, LOCK, LOG_OUTCOME, Msg, Outcome,
-    PREPARE, REPORT_OUTCOME, RESEND, SAFE_TIME, START, Timer, TxnId, VOTE, WAIT, WOUND, push_recent,
+    PREPARE, REPORT_OUTCOME, RESEND, SAFE_TIME, START, Timer, TxnId, VOTE, WAIT, WOUND,
 };
 use crate::display_only::DisplayOnly;
+
+/// The chart series of the time from picking a commit timestamp to making that commit visible.
+pub const COMMIT_WAIT_MICROS: &str = "commit wait, µs";
 
 /// The number of timeouts after which a leader aborts a transaction that it hasn't prepared or decided.
 const MAX_TIMEOUTS: u8 = 4;
@@ -50,16 +53,6 @@ struct Transaction {
     timeouts: u8,
 }
 
-/// A commit that this leader coordinated, kept for the figure. Times are readings of the leader's clock.
-#[derive(Clone, Copy, Debug)]
-pub struct RecentCommit {
-    pub txn: TxnId,
-    pub timestamp: Time,
-    pub picked_at: Time,
-    /// `None` until commit wait and replication are both over.
-    pub visible_at: Option<Time>,
-}
-
 #[derive(Clone, Debug, Hash, Serialize)]
 pub struct Leader {
     /// The highest timestamp that this leader has assigned or served a read at.
@@ -78,11 +71,6 @@ pub struct Leader {
     /// The commit timestamp that [`Timer::Wait`] is running for.
     pub waiting_for: Option<Time>,
     is_resend_armed: bool,
-    /// The time from picking the last commit timestamp to making that commit visible.
-    #[serde(skip)]
-    pub last_wait: DisplayOnly<Duration>,
-    #[serde(skip)]
-    pub recent_commits: DisplayOnly<Vec<RecentCommit>>,
 }
 
 impl Leader {
@@ -100,8 +88,6 @@ impl Leader {
             advance_requests: SortedSet::new(),
             waiting_for: None,
             is_resend_armed: false,
-            last_wait: DisplayOnly::default(),
-            recent_commits: DisplayOnly::default(),
         }
     }
 
@@ -286,7 +272,7 @@ impl Leader {
             if self.transactions.get(&record.txn()).is_some_and(|txn| txn.is_logged)
                 && let Some(txn) = self.transactions.remove(&record.txn())
             {
-                self.announce(&record, &txn, cx);
+                Leader::announce(&record, &txn, cx);
             }
         }
         if self.waiting_for.take().is_some() {
@@ -295,18 +281,14 @@ impl Leader {
     }
 
     /// Sends the messages that were waiting for `record` to be applied.
-    fn announce(&mut self, record: &Record, txn: &Transaction, cx: &mut Ctx<'_>) {
+    fn announce(record: &Record, txn: &Transaction, cx: &mut Ctx<'_>) {
         match *record {
             Record::Prepare(id, Prepared { coordinator, timestamp, .. }) => {
                 cx.send_because(VOTE, coordinator, Msg::Prepared(id, timestamp));
             }
             Record::Commit { txn: id, timestamp, is_coordinator, .. } => {
                 if is_coordinator {
-                    self.last_wait.0 = cx.monotonic_time().since(txn.logged_at.0);
-                    if let Some(commit) = self.recent_commits.0.iter_mut().find(|commit| commit.txn == id) {
-                        commit.visible_at = Some(cx.time_of_day());
-                    }
-                    cx.measure("commit wait, µs", self.last_wait.0.0 as i64);
+                    cx.measure(COMMIT_WAIT_MICROS, cx.monotonic_time().since(txn.logged_at.0).0 as i64);
                     report(id, txn, Outcome::Committed(timestamp), cx);
                 }
                 cx.because(COMMIT);
@@ -403,8 +385,6 @@ impl Leader {
             (PREPARE, Record::Prepare(id, Prepared { timestamp: earliest_allowed, coordinator, writes }))
         } else if txn.votes.len() + 1 >= usize::from(request.participants) {
             let timestamp = txn.votes.values().map(|vote| vote.1).fold(earliest_allowed, Time::max);
-            let commit = RecentCommit { txn: id, timestamp, picked_at: cx.time_of_day(), visible_at: None };
-            push_recent(&mut self.recent_commits.0, commit);
             (START, Record::Commit { txn: id, timestamp, writes, is_coordinator: true })
         } else {
             return;

@@ -302,15 +302,12 @@ impl Spanner {
         }
     }
 
-    /// Returns the node's TrueTime daemon after updating the uncertainty that its card displays.
-    fn refresh_truetime(&mut self, cx: &Ctx<'_>) -> Option<&mut TrueTime> {
-        let truetime = match self {
-            Spanner::TimeMaster {} => return None,
-            Spanner::Replica(replica) => &mut replica.store.truetime,
-            Spanner::Client(client) => &mut client.truetime,
-        };
-        truetime.displayed.0 = truetime.epsilon(cx.time_of_day(), cx.params());
-        Some(truetime)
+    fn truetime_mut(&mut self) -> Option<&mut TrueTime> {
+        match self {
+            Spanner::TimeMaster {} => None,
+            Spanner::Replica(replica) => Some(&mut replica.store.truetime),
+            Spanner::Client(client) => Some(&mut client.truetime),
+        }
     }
 }
 
@@ -369,7 +366,7 @@ impl Protocol for Spanner {
         // Any reply may depend on a record or a vote that isn't on disk yet.
         cx.flush();
         cx.because(IGNORE);
-        if let (Some(truetime), &Msg::Time { sent, now }) = (self.refresh_truetime(cx), &msg) {
+        if let (Some(truetime), &Msg::Time { sent, now }) = (self.truetime_mut(), &msg) {
             return truetime.on_time(sent, now, cx);
         }
         match (self, msg) {
@@ -385,7 +382,7 @@ impl Protocol for Spanner {
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         cx.flush();
         cx.because(IGNORE);
-        if let (Some(truetime), Timer::Poll) = (self.refresh_truetime(cx), &timer) {
+        if let (Some(truetime), Timer::Poll) = (self.truetime_mut(), &timer) {
             return truetime.poll(cx);
         }
         match self {

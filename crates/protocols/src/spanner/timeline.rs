@@ -4,13 +4,55 @@ use faultline_model::prelude::*;
 use faultline_model::{Axis, Bar, Lane, Lanes};
 
 use super::display::{Global, newest_leader, replicas, rounded_millis, stamp};
-use super::leader::RecentCommit;
-use super::replica::Role;
+use super::leader::COMMIT_WAIT_MICROS;
+use super::replica::{Replica, Role};
+use super::tablet::Record;
 use super::truetime::Interval;
-use super::{Op, Sharding, Spanner, TxnId};
+use super::{Op, Sharding, Spanner, TxnId, push_recent};
 
 /// The axis starts at a multiple of this many microseconds, so that it stays put when a clock is adjusted.
 const START_STEP_US: u64 = 10_000;
+
+/// A commit that a leader coordinated. Times are readings of the leader's clock.
+#[derive(Clone, Copy, Debug)]
+struct RecentCommit {
+    /// The record's position in the log.
+    index: usize,
+    txn: TxnId,
+    timestamp: Time,
+    picked_at: Time,
+    /// `None` until commit wait and replication are both over.
+    visible_at: Option<Time>,
+}
+
+/// The commits that a replica has coordinated since it became the leader.
+#[derive(Clone, Debug, Default)]
+pub struct Commits {
+    recent: Vec<RecentCommit>,
+    pub last_wait: Duration,
+    /// The length of the log after the leader's previous step.
+    log_len: Option<usize>,
+}
+
+impl Commits {
+    pub fn update(&mut self, Replica { role, store, .. }: &Replica, step: &Transition<'_, Spanner>) {
+        let Role::Leader(_) = role else { return *self = Commits::default() };
+        let (log, now) = (&store.paxos.log, step.cx.time_of_day());
+        let first_new = self.log_len.replace(log.len()).unwrap_or(log.len());
+        for (index, record) in log.iter().enumerate().skip(first_new) {
+            if let Record::Commit { txn, timestamp, is_coordinator: true, .. } = **record {
+                let commit = RecentCommit { index, txn, timestamp, picked_at: now, visible_at: None };
+                push_recent(&mut self.recent, commit);
+            }
+        }
+        for commit in self.recent.iter_mut().filter(|commit| commit.index < store.tablet.applied as usize) {
+            commit.visible_at.get_or_insert(now);
+        }
+        if let Some(micros) = step.samples(COMMIT_WAIT_MICROS).last() {
+            self.last_wait = Duration(micros as u64);
+        }
+    }
+}
 
 /// A read-write transaction that a client was asked to run, in true time.
 struct Span {
@@ -116,9 +158,8 @@ fn spans(global: &Global<'_>, sharding: Sharding) -> Vec<Span> {
 /// Returns the coordinator's record of a commit, with the start and end of its wait converted to true time.
 /// The conversion assumes that the coordinator's clock hasn't been set since.
 fn commit_of(global: &Global<'_>, id: TxnId) -> Option<RecentCommit> {
-    replicas(global).find_map(|(node, replica, _)| {
-        let Role::Leader(leader) = &replica.role else { return None };
-        let commit = leader.recent_commits.0.iter().find(|commit| commit.txn == id)?;
+    replicas(global).find_map(|(node, ..)| {
+        let commit = global.display(node).commits.recent.iter().find(|commit| commit.txn == id)?;
         let offset = (global.clock)(node).offset(global.now);
         let to_true = |local: Time| Time(local.0.saturating_add_signed(-offset));
         let (picked_at, visible_at) = (to_true(commit.picked_at), commit.visible_at.map(to_true));

@@ -4,7 +4,6 @@ use faultline_model::Correction;
 use faultline_model::prelude::*;
 
 use super::{Ctx, Knobs, Msg, POLL, SYNCHRONIZE, Timer};
-use crate::display_only::DisplayOnly;
 
 const MILLION: u64 = 1_000_000;
 
@@ -20,23 +19,18 @@ pub struct Interval {
 #[derive(Clone, Debug, Hash, Serialize)]
 pub struct TrueTime {
     /// The clock's reading at the start of the last successful poll.
-    synchronized_at: Time,
+    pub synchronized_at: Time,
     /// Half of that poll's round trip.
     one_way: Duration,
     /// The clock's reading at the start of the poll that is still unanswered.
     polled_at: Option<Time>,
-    /// The uncertainty as of the node's last event.
-    #[serde(rename = "epsilon")]
-    pub displayed: DisplayOnly<Duration>,
 }
 
 impl TrueTime {
     /// Starts the daemon. All clocks are synchronized at time zero, so a node that restarts assumes that its
     /// clock has drifted ever since, and polls right away.
     pub fn boot(cx: &mut Ctx<'_>) -> TrueTime {
-        let (one_way, displayed) = (Duration::ZERO, DisplayOnly::default());
-        let mut truetime = TrueTime { synchronized_at: Time::ZERO, one_way, polled_at: None, displayed };
-        truetime.displayed.0 = truetime.epsilon(cx.time_of_day(), cx.params());
+        let mut truetime = TrueTime { synchronized_at: Time::ZERO, one_way: Duration::ZERO, polled_at: None };
         if cx.incarnation() == 0 {
             cx.set_timer(Timer::Poll, cx.params().poll_interval);
         } else {
@@ -99,7 +93,7 @@ impl TrueTime {
         }
         let corrected = master_time + one_way;
         let synchronized_at = Time(corrected.0.saturating_sub(round_trip.0));
-        *self = TrueTime { synchronized_at, one_way, polled_at: None, displayed: DisplayOnly(base) };
+        *self = TrueTime { synchronized_at, one_way, polled_at: None };
         cx.correct_clock(corrected.0 as i64 - cx.time_of_day().0 as i64, Correction::Step);
         cx.because(SYNCHRONIZE);
     }

@@ -4,18 +4,68 @@ use faultline_model::prelude::*;
 
 use super::properties::{check_correct_result, driver};
 use super::rdd::{self, Action, Checkpoint, Lineage, Output, Partition, Rdd, Row};
-use super::{DRIVER, Driver, Knobs, Msg, STORAGE, Source, Spark, Storage, Worker, figures};
+use super::stats::Stats;
+use super::{
+    DRIVER, Driver, IGNORE, Knobs, Msg, SERVE, STORAGE, Source, Spark, Storage, Task, Timer, Worker, figures,
+};
 use crate::task_failures::JobFailure;
 
 /// The number of rows or partitions that are listed before the rest are abbreviated.
 const MAX_LISTED: usize = 4;
 
+/// The number of tasks that a worker remembers for display.
+const MAX_ACTIVITIES: usize = 20;
+
+/// A task that has its input, and the time that it took from then on, on the worker's clock.
+#[derive(Clone, Debug)]
+pub struct Activity {
+    pub task: Task,
+    pub input: Vec<Row>,
+    pub start: Time,
+    /// The time at which the task finished, if it has.
+    pub end: Option<Time>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    pub(super) stats: Stats,
+    /// The number of partitions that storage has served since it booted.
+    reads: u64,
+    /// A worker's latest tasks, oldest first.
+    pub(super) activities: Vec<Activity>,
+}
+
 impl ProtocolDisplay for Spark {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
         match self {
-            Spark::Driver(driver) => driver_summary(driver),
+            Spark::Driver(driver) => display.stats.update(driver, step),
+            Spark::Storage(_) if step.rule == Some(SERVE) => display.reads += 1,
+            Spark::Worker(worker) if step.rule != Some(IGNORE) => {
+                let activities = &mut display.activities;
+                if let Trigger::Timer(Timer::Compute) | Trigger::Message(_, Msg::Launch(_)) = step.trigger
+                    && let Some(last) = activities.last_mut()
+                {
+                    last.end.get_or_insert(step.now);
+                }
+                if let Some(attempt) = &worker.attempt
+                    && step.timers_set().any(|timer| *timer == Timer::Compute)
+                {
+                    let (task, input) = (attempt.task.clone(), attempt.rows.clone());
+                    activities.push(Activity { task, input, start: step.now, end: None });
+                    activities.drain(..activities.len().saturating_sub(MAX_ACTIVITIES));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
+        match self {
+            Spark::Driver(driver) => driver_summary(driver, &display.stats),
             Spark::Worker(worker) => worker_summary(worker, knobs),
-            Spark::Storage(storage) => storage_summary(storage, knobs),
+            Spark::Storage(storage) => storage_summary(storage, display, knobs),
         }
     }
 
@@ -29,7 +79,7 @@ impl ProtocolDisplay for Spark {
         }
         let driver = driver(global);
         let is_cached = |partition| workers(global).any(|worker| worker.cache.contains_key(partition));
-        let computed = driver.stats.0.computed.iter();
+        let computed = global.display(DRIVER).stats.computed.iter();
         let lost = computed
             .filter(|&(partition, it)| partition.rdd == Rdd::FINAL && it.is_kept && !is_cached(partition))
             .count();
@@ -81,13 +131,12 @@ impl ProtocolDisplay for Spark {
 
     fn observables(global: &GlobalState<'_, Spark>) -> Vec<Observable> {
         let driver = driver(global);
-        let stats = &driver.stats.0;
-        let millis = || stats.pass_times.iter().map(|time| time.0 / 1_000);
+        let stats = &global.display(DRIVER).stats;
+        let millis = || stats.pass_millis.iter().copied();
         let (rows, expected) = match collected(driver) {
             Some(rows) => (rows, rdd::run_sequentially(global.params)),
             None => (&[][..], vec![]),
         };
-        let reads = if let Spark::Storage(storage) = (global.node)(STORAGE).0 { storage.reads.0 } else { 0 };
         let repeats = || {
             let computed = stats.computed.iter().filter(|(partition, _)| partition.rdd == Rdd::FINAL);
             computed.map(|(_, computed)| computed.times - 1)
@@ -103,7 +152,7 @@ impl ProtocolDisplay for Spark {
         };
         vec![
             Observable::new("job.status", status),
-            Observable::new("job.passes", stats.pass_times.len()),
+            Observable::new("job.passes", stats.pass_millis.len()),
             Observable::new("job.ms", millis().sum::<u64>()),
             Observable::new("job.seconds", (millis().sum::<u64>() + 500) / 1_000),
             Observable::new("job.last-pass-ms", millis().next_back().unwrap_or(0)),
@@ -115,7 +164,7 @@ impl ProtocolDisplay for Spark {
             Observable::new("recovery.from-checkpoint", restoring.count()),
             Observable::new("shuffle.reads", stats.shuffle_reads),
             Observable::new("workers.lost", lost_workers(driver).len()),
-            Observable::new("storage.reads", reads),
+            Observable::new("storage.reads", global.display(STORAGE).reads),
             Observable::new("result.centers", centers(driver).map_or_else(|| "none".to_owned(), join)),
             Observable::new("result.duplicated", duplicated.len()),
             Observable::new("result.missing", missing.len()),
@@ -194,9 +243,9 @@ fn lost_workers(driver: &Driver) -> Vec<NodeId> {
     driver.workers.iter().filter(|(_, status)| status.is_lost()).map(|(&worker, _)| worker).collect()
 }
 
-fn driver_summary(driver: &Driver) -> NodeSummary {
-    let Driver { job, stats, .. } = driver;
-    let completed = stats.0.pass_times.len() as u64;
+fn driver_summary(driver: &Driver, stats: &Stats) -> NodeSummary {
+    let job = &driver.job;
+    let completed = stats.pass_millis.len() as u64;
     let passes = job.as_ref().map_or(completed, |job| job.passes.into());
     let rows = collected(driver).map(|rows| Cell::new(msg!("rows"), rows.len()));
     let centers = centers(driver).map(|centers| Cell::new(msg!("centers"), join(centers)));
@@ -205,7 +254,7 @@ fn driver_summary(driver: &Driver) -> NodeSummary {
         .suspects(lost_workers(driver))
         .cells(driver.failure.as_ref().map(JobFailure::cell))
         .cell(msg!("passes"), format!("{completed}/{passes}"))
-        .cell(msg!("recomputed"), stats.0.recomputed)
+        .cell(msg!("recomputed"), stats.recomputed)
         .cells(rows.or(centers))
 }
 
@@ -219,9 +268,9 @@ fn worker_summary(worker: &Worker, knobs: &Knobs) -> NodeSummary {
         .cells([partitions_cell(msg!("task"), task.iter())])
 }
 
-fn storage_summary(storage: &Storage, knobs: &Knobs) -> NodeSummary {
+fn storage_summary(storage: &Storage, display: &DisplayState, knobs: &Knobs) -> NodeSummary {
     let has_checkpoint = knobs.checkpoint != Checkpoint::None;
     NodeSummary::new("storage", Body::Disk, Hue::Gray)
-        .cell(msg!("reads"), storage.reads.0)
+        .cell(msg!("reads"), display.reads)
         .cells(has_checkpoint.then(|| partitions_cell(msg!("checkpoint"), storage.checkpoints.keys())))
 }

@@ -2,7 +2,8 @@
 
 use faultline_model::prelude::*;
 
-use super::rdd::{Action, Output, Partition, Rdd, Row};
+use super::rdd::{Action, Output, Partition, Rdd};
+use super::stats::PASS_MILLIS;
 use super::{
     ALIVE, CHECKPOINTED, Ctx, DEDUPLICATE, EXCLUDE, FAIL_JOB, FINISH_PASS, IGNORE, MONITOR, Msg, Op, RECORD,
     REFUSE, RESUBMIT, STORAGE, SUBMIT, Source, Task, Timer, WORKER_LOST,
@@ -51,57 +52,6 @@ pub struct Job {
     pub output: Output,
 }
 
-/// The history of a partition, for display.
-#[derive(Clone, Debug, Default)]
-pub struct Computed {
-    /// The number of times it has been computed.
-    pub times: u32,
-    /// The latest rows, in the order that the task produced them.
-    pub rows: Vec<Row>,
-    /// The original rows, if it has been recomputed.
-    pub first_rows: Option<Vec<Row>>,
-    /// Whether the latest task left it in a cache or a shuffle file.
-    pub is_kept: bool,
-}
-
-/// Measurements for display. Durations are on the driver's monotonic clock.
-#[derive(Clone, Debug, Default)]
-pub struct Stats {
-    /// The partitions that have been computed at least once.
-    pub computed: SortedMap<Partition, Computed>,
-    /// The number of times a partition was computed again.
-    pub recomputed: u64,
-    /// The number of shuffle files that finished tasks have read from.
-    pub shuffle_reads: u64,
-    /// The part of `shuffle_reads` that went into recomputing partitions.
-    pub recovery_shuffle_reads: u64,
-    /// The duration of each completed pass of the latest job.
-    pub pass_times: Vec<Duration>,
-    pass_started: Time,
-}
-
-impl Stats {
-    fn count(&mut self, task: &Task, rows: Vec<Vec<Row>>, is_kept: bool) {
-        let recomputed_before = self.recomputed;
-        for (partition, rows) in task.pipeline().zip(rows) {
-            let computed = self.computed.entry(partition).or_default();
-            let previous = std::mem::replace(&mut computed.rows, rows);
-            if computed.times > 0 {
-                computed.first_rows.get_or_insert(previous);
-                self.recomputed += 1;
-            }
-            computed.times += 1;
-            computed.is_kept = is_kept && partition == task.partition;
-        }
-        if let Source::Shuffle(_, hosts) = &task.source {
-            self.shuffle_reads += hosts.len() as u64;
-            if self.recomputed > recomputed_before {
-                self.recovery_shuffle_reads += hosts.len() as u64;
-            }
-        }
-    }
-}
-
 /// The node that runs the user's program and the scheduler.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Driver {
@@ -115,8 +65,9 @@ pub struct Driver {
     pub failures: TaskFailures<Partition>,
     /// The reason that the latest job failed, if it did.
     pub failure: Option<JobFailure<Partition>>,
+    /// The start of the current pass, for the chart of pass times.
     #[serde(skip)]
-    pub stats: DisplayOnly<Stats>,
+    pass_started: DisplayOnly<Time>,
 }
 
 impl Driver {
@@ -143,7 +94,6 @@ impl Driver {
         cx.set_timer(Timer::Heartbeat, cx.params().heartbeat);
         self.failure = None;
         self.wait_for_workers(cx);
-        self.stats.0.pass_times.clear();
         self.start_pass(id, passes, action, cx);
         self.schedule(cx);
     }
@@ -206,17 +156,15 @@ impl Driver {
     fn start_pass(&mut self, op: Option<OpId>, passes: u32, action: Action, cx: &Ctx<'_>) {
         let unfinished = Rdd::FINAL.partitions(cx.params()).collect();
         self.job = Some(Job { op, passes, action, unfinished, output: action.run(&[]) });
-        self.stats.0.pass_started = cx.monotonic_time();
+        self.pass_started.0 = cx.monotonic_time();
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::Done { task, output, is_cached, rows } => {
+            Msg::Done { task, output, is_cached, .. } => {
                 cx.because(RECORD);
                 let is_kept = is_cached || task.action.is_none();
-                if self.release(from, &task) {
-                    self.stats.0.count(&task, rows.0, is_kept);
-                }
+                self.release(from, &task);
                 self.failures.record_success(task.partition);
                 if is_kept && !self.failures.excluded.contains(&from) {
                     self.locations.insert(task.partition, from);
@@ -260,9 +208,8 @@ impl Driver {
             return;
         };
         cx.because(FINISH_PASS);
-        let elapsed = cx.monotonic_time().since(self.stats.0.pass_started);
-        self.stats.0.pass_times.push(elapsed);
-        cx.measure("pass time, ms", (elapsed.0 / 1_000) as i64);
+        let elapsed = cx.monotonic_time().since(self.pass_started.0);
+        cx.measure(PASS_MILLIS, (elapsed.0 / 1_000) as i64);
         if action.pass() < passes {
             self.start_pass(op, passes, action.next(&output), cx);
         } else {

@@ -4,10 +4,11 @@ use faultline_model::prelude::*;
 use faultline_model::{Bar, Graph, GraphEdge, Lane, Lanes, Vertex, sort};
 
 use super::display::{format_rows, is_tiny};
-use super::driver::Computed;
 use super::properties::driver;
 use super::rdd::{self, Action, Checkpoint, Lineage, Partition, Rdd, Row, Transformation};
-use super::{Driver, STORAGE, Spark, Task, Worker};
+use super::stats::Computed;
+use super::worker::loading_time;
+use super::{DRIVER, Driver, STORAGE, Spark, Task, Worker};
 
 /// The number of partitions per RDD in the graph, and of workers in the lanes.
 pub(super) const MAX_DRAWN: u16 = 6;
@@ -67,7 +68,7 @@ struct LineageView<'g, 'a> {
 
 impl LineageView<'_, '_> {
     fn computed(&self, partition: Partition) -> Option<&Computed> {
-        self.driver.stats.0.computed.get(&partition)
+        self.global.display(DRIVER).stats.computed.get(&partition)
     }
 
     /// Returns the running worker whose task has got as far as `partition`, and the rows if it has computed them.
@@ -75,20 +76,21 @@ impl LineageView<'_, '_> {
         self.driver.workers.iter().find_map(|(&id, status)| {
             let task = status.task.as_ref()?;
             let position = task.pipeline().position(|step| step == partition)?;
-            let (Spark::Worker(worker), true) = (self.global.node)(id) else { return None };
-            let mut finished = self.finished_steps(id, worker, task);
+            let mut finished = (self.global.node)(id).1.then(|| self.finished_steps(id, task))?;
             (position <= finished.len()).then(|| (id, finished.drain(position..).next()))
         })
     }
 
     /// Returns the rows after each transformation of `task` that the worker has had time for. A task reports
     /// only once, at its end, so this is what lets the graph fill in from left to right.
-    fn finished_steps(&self, id: NodeId, worker: &Worker, task: &Task) -> Vec<Vec<Row>> {
+    fn finished_steps(&self, id: NodeId, task: &Task) -> Vec<Vec<Row>> {
         let knobs = self.global.params;
-        let Some(activity) = worker.activities.0.last().filter(|activity| activity.task == *task) else {
+        let Some(activity) =
+            self.global.display(id).activities.last().filter(|activity| activity.task == *task)
+        else {
             return vec![];
         };
-        let mut due = self.global.true_time(id, activity.start) + activity.loading.0;
+        let mut due = self.global.true_time(id, activity.start) + loading_time(task, knobs).0;
         let (mut rows, mut finished) = (activity.input.clone(), vec![]);
         for step in task.pipeline() {
             due += knobs.transform_time.0;
@@ -299,7 +301,8 @@ fn workers<'a>(global: &GlobalState<'a, Spark>) -> impl Iterator<Item = (NodeId,
 /// Returns a graph with a column for each RDD, a vertex for each partition, and an edge for each dependency.
 pub(super) fn lineage(global: &GlobalState<'_, Spark>) -> Graph {
     let (knobs, driver) = (global.params, driver(global));
-    let computed = driver.stats.0.computed.iter().filter(|(partition, _)| partition.rdd == Rdd::FINAL);
+    let computed =
+        global.display(DRIVER).stats.computed.iter().filter(|(partition, _)| partition.rdd == Rdd::FINAL);
     let mut rows: Vec<Row> = computed.flat_map(|(_, computed)| computed.rows.iter().copied()).collect();
     sort(&mut rows);
     let duplicates = rows.windows(2).filter(|pair| pair[0] == pair[1]).map(|pair| pair[0]).collect();
@@ -342,12 +345,14 @@ pub(super) fn lineage(global: &GlobalState<'_, Spark>) -> Graph {
 /// Returns a lane for each worker, with the time that its tasks spent loading and computing.
 pub(super) fn lanes(global: &GlobalState<'_, Spark>) -> Lanes {
     let now = global.now.0;
-    let lane = |(id, worker, is_up): (NodeId, &Worker, bool)| {
+    let lane = |(id, _, is_up): (NodeId, &Worker, bool)| {
         let true_time = |local: Time| global.true_time(id, local);
         let mut bars = vec![];
-        for activity in worker.activities.0.iter().filter(|activity| is_up || activity.end.is_some()) {
+        for activity in
+            global.display(id).activities.iter().filter(|activity| is_up || activity.end.is_some())
+        {
             let (start, end) = (true_time(activity.start), activity.end.map(true_time));
-            let loaded = (start + activity.loading.0).min(end.unwrap_or(u64::MAX));
+            let loaded = (start + loading_time(&activity.task, global.params).0).min(end.unwrap_or(u64::MAX));
             if loaded > start {
                 let card = Status::Stored.card(tr!("load"));
                 bars.push(Bar { start, end: (loaded <= now).then_some(loaded), card });

@@ -23,6 +23,7 @@ mod driver;
 mod figures;
 mod properties;
 pub mod rdd;
+mod stats;
 mod storage;
 mod worker;
 

@@ -4,20 +4,16 @@ use faultline_model::prelude::*;
 
 use super::rdd::{self, Partition, Rdd, Row};
 use super::{CHECKPOINT, Ctx, DRIVER, IGNORE, Msg, NOT_FOUND, SERVE};
-use crate::display_only::DisplayOnly;
 
 /// The node that holds the input file and the checkpoints.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Storage {
     pub checkpoints: SortedMap<Partition, Vec<Row>>,
-    /// The number of partitions served since the last boot.
-    #[serde(skip)]
-    pub reads: DisplayOnly<u64>,
 }
 
 impl Storage {
     pub(super) fn boot(checkpoints: SortedMap<Partition, Vec<Row>>) -> Storage {
-        Storage { checkpoints, reads: DisplayOnly(0) }
+        Storage { checkpoints }
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
@@ -28,7 +24,6 @@ impl Storage {
                     partition => self.checkpoints.get(&partition).cloned(),
                 };
                 let Some(rows) = rows else { return cx.send_because(NOT_FOUND, from, Msg::NotFound(block)) };
-                self.reads.0 += 1;
                 cx.send_because(SERVE, from, Msg::Block(block, rows));
             }
             Msg::Checkpoint(partition, rows) => {

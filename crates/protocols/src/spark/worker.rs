@@ -5,26 +5,11 @@ use faultline_model::sort;
 
 use super::rdd::{Partition, Rdd, Row, Transformation};
 use super::{
-    BlockId, Ctx, DEAL_UNSORTED, DRIVER, FETCH_FAILED, FETCH_SHUFFLE, IGNORE, Msg, NOT_FOUND, READ_CACHE,
-    READ_STORAGE, RECEIVE, REPORT, RETURN, SERVE, SKIP_MISSING, SORT, STORAGE, Source, Task, Timer,
-    WRITE_SHUFFLE,
+    BlockId, Ctx, DEAL_UNSORTED, DRIVER, FETCH_FAILED, FETCH_SHUFFLE, IGNORE, Knobs, Msg, NOT_FOUND,
+    READ_CACHE, READ_STORAGE, RECEIVE, REPORT, RETURN, SERVE, SKIP_MISSING, SORT, STORAGE, Source, Task,
+    Timer, WRITE_SHUFFLE,
 };
 use crate::display_only::DisplayOnly;
-
-/// The number of tasks that a worker remembers for display.
-const MAX_ACTIVITIES: usize = 20;
-
-/// A task that has its input, and the time that it took from then on, on the worker's clock.
-#[derive(Clone, Debug)]
-pub struct Activity {
-    pub task: Task,
-    pub input: Vec<Row>,
-    pub start: Time,
-    /// The initial part that is spent reading and parsing a partition from stable storage.
-    pub loading: Duration,
-    /// The time at which the task finished, if it has.
-    pub end: Option<Time>,
-}
 
 /// A task in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -43,9 +28,11 @@ pub struct Worker {
     pub cache: SortedMap<Partition, Vec<Row>>,
     /// The rows of each parent partition of a shuffle, paired with the index of their child partition.
     pub shuffle_files: SortedMap<Partition, Vec<(u16, Row)>>,
-    /// The latest tasks, oldest first.
-    #[serde(skip)]
-    pub activities: DisplayOnly<Vec<Activity>>,
+}
+
+/// Returns the time that a task spends reading and parsing a partition from stable storage.
+pub(super) fn loading_time(task: &Task, knobs: &Knobs) -> Duration {
+    knobs.read_time.times(matches!(task.source, Source::Storage(_)).into())
 }
 
 impl Worker {
@@ -111,7 +98,6 @@ impl Worker {
             cx.send(host, Msg::Fetch(block.clone()));
         }
         cx.cancel_timer(Timer::Compute);
-        self.end_span(cx);
         cx.set_timer(Timer::Fetch, cx.params().fetch_timeout);
         self.attempt = Some(Attempt { task, pending, rows: vec![] });
         match local {
@@ -130,32 +116,14 @@ impl Worker {
         }
         cx.cancel_timer(Timer::Fetch);
         let (knobs, task) = (cx.params(), &attempt.task);
-        let loading = knobs.read_time.times(matches!(task.source, Source::Storage(_)).into());
-        let duration = loading
+        let duration = loading_time(task, knobs)
             + knobs.transform_time.times(task.pipeline().count() as u64)
             + knobs.action_time.times(task.action.is_some().into());
         if duration == Duration::ZERO {
             return self.finish(cx);
         }
-        let activities = &mut self.activities.0;
-        if activities.len() == MAX_ACTIVITIES {
-            activities.remove(0);
-        }
-        activities.push(Activity {
-            task: task.clone(),
-            input: attempt.rows.clone(),
-            start: cx.monotonic_time(),
-            loading,
-            end: None,
-        });
         cx.work(duration);
         cx.set_timer(Timer::Compute, duration);
-    }
-
-    fn end_span(&mut self, cx: &Ctx<'_>) {
-        if let Some(activity) = self.activities.0.last_mut() {
-            activity.end.get_or_insert(cx.monotonic_time());
-        }
     }
 
     /// Fails the task because the pending hosts that `is_unavailable` selects can't supply their rows.
@@ -175,7 +143,6 @@ impl Worker {
     /// Pipelines the input through the task's transformations and reports the outcome to the driver.
     pub(super) fn finish(&mut self, cx: &mut Ctx<'_>) {
         let Some(Attempt { task, mut rows, .. }) = self.attempt.take() else { return cx.because(IGNORE) };
-        self.end_span(cx);
         let (knobs, mut computed) = (cx.params(), vec![]);
         for partition in task.pipeline() {
             knobs.lineage.transformation(partition.rdd).apply(&mut rows);

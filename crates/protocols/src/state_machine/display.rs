@@ -7,7 +7,9 @@ use super::properties::{causal_order, fifo_order, state_machine_safety};
 use super::{Balance, Command, Global, Knobs, Msg, Op, Order, Replica};
 
 impl ProtocolDisplay for Replica {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, _: &Cast, _: &()) -> NodeSummary {
         const MAX_CARDS: usize = 10;
         let recent = &self.log[self.log.len().saturating_sub(MAX_CARDS)..];
         // A card's color identifies the issuer, and its symbol identifies the operation.

@@ -6,7 +6,6 @@ use super::{
     ACK, CONFIRM, Ctx, DECLARE, Detector, HEARTBEAT, Health, INDIRECT_PING, LATE_ACK, MemberState, Msg, PING,
     PING_REQ, PROBE_ACKED, RECEIVE_HEARTBEAT, RECONNECT, RELAY_ACK, SUSPECT, Swim, Timer, Update,
 };
-use crate::display_only::DisplayOnly;
 
 const CHOICE: Purpose = Purpose::new("swim choice");
 
@@ -40,7 +39,7 @@ impl Swim {
                 cx.annotate(Annotation::Monitors(peer, detection_bound));
             }
         }
-        Swim { me: DisplayOnly(Some(cx.me())), ..Swim::default() }
+        Swim::default()
     }
 
     /// Returns up to `count` distinct random peers, excluding `except` and faulty members.

@@ -7,8 +7,26 @@ use super::{Detector, Health, Knobs, MemberState, Msg, Swim, Update};
 /// The size of the largest group whose cards show the whole membership list.
 const MAX_LISTED_MEMBERS: usize = 4;
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// This member's ID, which identifies its own entry in the displayed membership list.
+    me: Option<NodeId>,
+    /// The number of acks that other members have relayed to this one.
+    indirect_acks: u64,
+}
+
 impl ProtocolDisplay for Swim {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        match step.trigger {
+            Trigger::Boot => display.me = Some(step.cx.me()),
+            Trigger::Message(from, Msg::Ack { target, .. }) if from != target => display.indirect_acks += 1,
+            _ => {}
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         let members_with = |health| {
             let matching = self.members.iter().filter(move |(_, state)| state.health == health);
             matching.map(|(&id, _)| id).collect::<Vec<_>>()
@@ -29,7 +47,7 @@ impl ProtocolDisplay for Swim {
         };
         let list_entry = |(id, _)| {
             let MemberState { health, incarnation } = self.member_state(id);
-            let incarnation = if self.me.0 == Some(id) { self.incarnation } else { incarnation };
+            let incarnation = if display.me == Some(id) { self.incarnation } else { incarnation };
             let text = match knobs.suspicion && !knobs.arrival_order {
                 true => format!("{} #{incarnation}", health.name()),
                 false => health.name().to_owned(),
@@ -50,14 +68,14 @@ impl ProtocolDisplay for Swim {
     fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
         let is_declared =
             |id| global.live_nodes().any(|(_, it)| it.member_state(id).health == Health::Faulty);
-        let sum = |count: fn(&Swim) -> u64| global.nodes().map(|(_, member, _)| count(member)).sum::<u64>();
+        let incarnations: u64 = global.nodes().map(|(_, member, _)| member.incarnation).sum();
         vec![
             Observable::new(
                 "members.wrongly-faulty",
                 global.live_nodes().filter(|&(id, _)| is_declared(id)).count(),
             ),
-            Observable::new("members.incarnations", sum(|member| member.incarnation)),
-            Observable::new("acks.indirect", sum(|member| member.indirect_acks.0)),
+            Observable::new("members.incarnations", incarnations),
+            Observable::new("acks.indirect", global.displays().map(|it| it.indirect_acks).sum::<u64>()),
         ]
     }
 

@@ -19,7 +19,6 @@ use faultline_model::prelude::*;
 
 pub use self::detector::Probe;
 pub use self::membership::{Health, MemberState, Update};
-use crate::display_only::DisplayOnly;
 
 rules! {
     PING = "ping", "starts a protocol period by pinging one member", "SWIM §3.1";
@@ -136,12 +135,6 @@ pub struct Swim {
     /// The remaining round-robin targets, taken from the back.
     #[serde(skip)]
     pub probe_order: Vec<NodeId>,
-    /// This member's ID, which identifies its own entry in the displayed membership list.
-    #[serde(skip)]
-    me: DisplayOnly<Option<NodeId>>,
-    /// The number of acks that other members have relayed to this one.
-    #[serde(skip)]
-    indirect_acks: DisplayOnly<u64>,
 }
 
 type Ctx<'a> = Cx<'a, Swim>;
@@ -180,7 +173,6 @@ impl Protocol for Swim {
             Msg::Ping { updates } => self.on_ping(from, &updates, cx),
             Msg::PingReq { target, updates } => self.on_ping_req(from, target, &updates, cx),
             Msg::Ack { target, updates } => {
-                self.indirect_acks.0 += u64::from(from != target);
                 self.on_ack(target, cx);
                 self.apply_updates(&updates, cx);
             }

@@ -9,7 +9,9 @@ use super::{
 };
 
 impl ProtocolDisplay for TwoPhaseCommit {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, knobs: &Knobs, _: &Cast, _: &()) -> NodeSummary {
         let (summary, last_record) = match self {
             Self::Coordinator(coordinator) => {
                 let has_commit = coordinator.transactions.values().any(|tx| tx.phase == Phase::Committed);

@@ -7,7 +7,9 @@ use crate::recent_history;
 use crate::register::last_result_cell;
 
 impl ProtocolDisplay for TwoSites {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, _: &Cast, _: &()) -> NodeSummary {
         match self {
             TwoSites::Client(Client { pending, last_result }) => {
                 pending.summary().cells(last_result_cell(last_result.as_ref()))

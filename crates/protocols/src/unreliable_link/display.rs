@@ -2,18 +2,42 @@
 
 use faultline_model::prelude::*;
 
-use super::properties::stream_states;
+use super::properties::{endpoints, stream_states};
 use super::stream::OutstandingMap;
 use super::verdict::{abandoned, repeated};
-use super::{Decision, General, Knobs, Label, Msg, Receiver, Sender, UnreliableLink};
+use super::{
+    ACK_THE_ACK, DUPLICATE, Decision, FINAL_ACK, GIVE_UP, General, Knobs, Label, Msg, RESEND_ACK, Receiver,
+    Sender, Timer, UnreliableLink,
+};
 
 /// The most messages in a row of cards.
 const MAX_CARDS: usize = 3;
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The message that the sender gave up on, until another is acknowledged.
+    pub(super) abandoned: Option<Label>,
+    /// The number of duplicates that the receiver has discarded.
+    discarded: u64,
+}
+
 impl ProtocolDisplay for UnreliableLink {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        match (step.rule, step.trigger) {
+            (Some(GIVE_UP), Trigger::Timer(Timer::Retry(label))) => display.abandoned = Some(label.clone()),
+            (Some(ACK_THE_ACK | FINAL_ACK), _) => display.abandoned = None,
+            (Some(DUPLICATE | RESEND_ACK), Trigger::Message(_, Msg::Message { .. })) => {
+                display.discarded += 1
+            }
+            _ => {}
+        }
+    }
+
+    fn summary(&self, _: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
-            UnreliableLink::Sender(sender) => sender.summary(),
+            UnreliableLink::Sender(sender) => sender.summary(display),
             UnreliableLink::Receiver(receiver) => receiver.summary(),
             UnreliableLink::General(general) => general.summary(),
         }
@@ -53,7 +77,7 @@ impl ProtocolDisplay for UnreliableLink {
             Observable::new("sender.unacknowledged", sender.unacknowledged.len()),
             Observable::new(
                 "sender.abandoned",
-                match abandoned(sender, receiver) {
+                match abandoned(global) {
                     None => "none",
                     Some((_, true)) => "delivered",
                     Some((_, false)) => "lost",
@@ -63,7 +87,7 @@ impl ProtocolDisplay for UnreliableLink {
             Observable::new("receiver.reordered", u8::from(is_reordered)),
             Observable::new("receiver.received", receiver.received.len()),
             Observable::new("receiver.gaps", receiver.missing.len()),
-            Observable::new("receiver.discarded", receiver.discarded.0),
+            Observable::new("receiver.discarded", global.display(endpoints(global.cast)[1]).discarded),
         ]
     }
 }
@@ -80,11 +104,11 @@ impl Label {
 }
 
 impl Sender {
-    fn summary(&self) -> NodeSummary {
+    fn summary(&self, display: &DisplayState) -> NodeSummary {
         let card = |label: &Label| label.card().solid(!self.unacknowledged.contains_key(label));
         let is_settled = latest(&self.sent).iter().all(|label| !self.unacknowledged.contains_key(label));
         let is_overdue =
-            self.abandoned.0.is_some() || self.unacknowledged.values().any(|entry| entry.copies > 1);
+            display.abandoned.is_some() || self.unacknowledged.values().any(|entry| entry.copies > 1);
         let mood = match (is_settled, is_overdue) {
             (true, _) => Mood::Fine,
             (false, false) => Mood::Busy,

@@ -4,7 +4,6 @@ use faultline_model::prelude::*;
 
 use super::stream::{OutstandingMap, expects_ack, handle_ack, retransmit, stream_message, transmit};
 use super::{Ctx, DETECT_GAP, DUPLICATE, FILL_GAP, IGNORE_STALE, Label, RECEIVE, RESEND_ACK};
-use crate::display_only::DisplayOnly;
 
 /// The state of node B in `stream` mode.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -17,9 +16,6 @@ pub struct Receiver {
     pub missing: SortedSet<u32>,
     /// Acknowledgments that are themselves awaiting acknowledgment.
     pub unacknowledged: OutstandingMap,
-    /// The number of duplicates discarded.
-    #[serde(skip)]
-    pub discarded: DisplayOnly<u64>,
 }
 
 impl Receiver {
@@ -27,7 +23,6 @@ impl Receiver {
         let is_duplicate = label.number.is_some() && self.received.contains(&label);
         if is_duplicate {
             cx.because(DUPLICATE);
-            self.discarded.0 += 1;
             // The sender probably retransmitted because the acknowledgment was lost.
             if expects_ack(0, cx) {
                 cx.because(RESEND_ACK);

@@ -4,7 +4,6 @@ use faultline_model::prelude::*;
 
 use super::stream::{OutstandingMap, expects_ack, handle_ack, retransmit, stream_message, transmit};
 use super::{Ctx, IGNORE_STALE, Label, SEND, SEND_REDUNDANT_COPY, Timer};
-use crate::display_only::DisplayOnly;
 
 /// The state of node A in `stream` mode.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -19,9 +18,6 @@ pub struct Sender {
     pub repeating: SortedMap<Label, u64>,
     /// Requests that complete when the message is acknowledged.
     pub pending: SortedMap<Label, Vec<OpId>>,
-    /// The message that was given up on, until another is acknowledged.
-    #[serde(skip)]
-    pub abandoned: DisplayOnly<Option<Label>>,
 }
 
 impl Sender {
@@ -76,7 +72,6 @@ impl Sender {
         }
         if handle_ack(&mut self.unacknowledged, depth, &label, cx) {
             self.complete_requests(&label, &Response::Done("acknowledged".into()), cx);
-            self.abandoned.0 = None;
         }
     }
 
@@ -84,7 +79,6 @@ impl Sender {
         if expects_ack(0, cx) {
             if !retransmit(&mut self.unacknowledged, label.clone(), cx) {
                 self.complete_requests(&label, &Response::Unknown, cx);
-                self.abandoned.0 = Some(label);
             }
             return;
         }

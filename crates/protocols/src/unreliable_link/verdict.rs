@@ -28,7 +28,7 @@ pub(super) fn judge(
     };
     Some(if let Some(Label { text, .. }) = repeated(sender, receiver) {
         SystemVerdict::new(Tone::Bad, tr!("{b} got “{text}” twice"), &ends[1..])
-    } else if let Some((Label { text, .. }, is_delivered)) = abandoned(sender, receiver) {
+    } else if let Some((Label { text, .. }, is_delivered)) = abandoned(global) {
         match is_delivered {
             true => {
                 SystemVerdict::new(Tone::Warn, tr!("{a} gave up on “{text}”, but {b} has it"), &ends[..1])
@@ -56,8 +56,9 @@ pub(super) fn repeated<'a>(sender: &Sender, receiver: &'a Receiver) -> Option<&'
 }
 
 /// Returns the message that A has just given up on, and whether B has it.
-pub(super) fn abandoned<'a>(sender: &'a Sender, receiver: &Receiver) -> Option<(&'a Label, bool)> {
-    let label = sender.abandoned.0.as_ref()?;
+pub(super) fn abandoned<'a>(global: &GlobalState<'a, UnreliableLink>) -> Option<(&'a Label, bool)> {
+    let (sender, receiver) = stream_states(global)?;
+    let label = global.display(endpoints(global.cast)[0]).abandoned.as_ref()?;
     let count = |labels: &[Label]| labels.iter().rev().take(RECENT).filter(|&other| other == label).count();
     Some((label, count(&receiver.received) >= count(&sender.sent).max(1)))
 }

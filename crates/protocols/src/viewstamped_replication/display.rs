@@ -7,7 +7,9 @@ use super::{Global, Knobs, Msg, Replica, Status, ViewstampedReplication};
 use crate::replicated_log::display::{self as shared, slot_label};
 
 impl ProtocolDisplay for ViewstampedReplication {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Knobs, _: &Cast, _: &()) -> NodeSummary {
         let replica = match self {
             ViewstampedReplication::Replica(replica) => replica,
             ViewstampedReplication::Client(client) => return client.pending.summary(),

@@ -9,7 +9,6 @@ use super::{
     ALIVE, COMPLETE, Call, Ctx, Disk, Knobs, Lock, Msg, NEW_SESSION, NOTIFIED, Op, Outcome, PING, Path,
     QUEUE, RECONNECT, REQUEST, Request, RequestId, SessionId, Timer, Watch, Zxid,
 };
-use crate::display_only::DisplayOnly;
 
 const NONCE: Purpose = Purpose::new("zookeeper session");
 
@@ -50,13 +49,6 @@ pub struct Client {
     pub lock: Lock,
     /// The `lock` or `unlock` operation that the recipe is working on.
     pub lock_op: Option<OpId>,
-    pub last_result: DisplayOnly<Option<Symbol>>,
-    /// The data that the last read returned.
-    pub last_read: DisplayOnly<Option<Symbol>>,
-    /// The data of the last write that was acknowledged.
-    pub last_written: DisplayOnly<Option<Symbol>>,
-    /// The number of watches that have been triggered.
-    pub notifications: DisplayOnly<u64>,
 }
 
 /// Returns a third of the session timeout. A client sends a heartbeat after one third, and gives up on its
@@ -108,10 +100,6 @@ impl Client {
             watches: SortedMap::new(),
             lock: Lock::Free,
             lock_op: None,
-            last_result: DisplayOnly(None),
-            last_read: DisplayOnly(None),
-            last_written: DisplayOnly(None),
-            notifications: DisplayOnly(0),
         };
         cx.set_timer(Timer::Heartbeat, heartbeat_interval(cx.params()));
         if is_first_boot {
@@ -126,7 +114,6 @@ impl Client {
 
     pub(super) fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         cx.because(QUEUE);
-        self.last_result.0 = None;
         self.queue.push_back((id, op));
         self.send_next(cx);
     }
@@ -153,7 +140,6 @@ impl Client {
                 cx.because(NOTIFIED);
                 self.last_zxid = self.last_zxid.max(zxid);
                 self.watches.remove(&watch.path);
-                self.notifications.0 += 1;
                 self.lock.on_notification(&watch.path);
             }
             _ => {}
@@ -229,7 +215,7 @@ impl Client {
             (Op::Unlock, Some(znode)) => Lock::Releasing { znode: znode.clone() },
             _ => {
                 cx.because(COMPLETE);
-                return self.reply(id, Response::Refused, cx);
+                return cx.reply(id, Response::Refused);
             }
         };
         self.finish_lock_op(Response::Refused, cx);
@@ -264,27 +250,16 @@ impl Client {
         }
     }
 
-    fn reply(&mut self, id: OpId, result: Response<Version>, cx: &mut Ctx<'_>) {
-        self.last_result.0 = Some(result.to_string().into());
-        cx.reply(id, result);
-    }
-
     fn finish_operation(&mut self, result: Response<Version>, cx: &mut Ctx<'_>) {
         self.has_synced = false;
-        let Some((id, op)) = self.queue.pop_front() else { return };
-        match (op, &result) {
-            (Op::Read(_) | Op::Watch(_), Response::Done(data)) => {
-                self.last_read.0 = Some(data.to_string().into())
-            }
-            (Op::Write(_, data), Response::Done(_)) => self.last_written.0 = Some(data),
-            _ => {}
+        if let Some((id, _)) = self.queue.pop_front() {
+            cx.reply(id, result);
         }
-        self.reply(id, result, cx);
     }
 
     fn finish_lock_op(&mut self, result: Response<Version>, cx: &mut Ctx<'_>) {
         if let Some(id) = self.lock_op.take() {
-            self.reply(id, result, cx);
+            cx.reply(id, result);
         }
     }
 

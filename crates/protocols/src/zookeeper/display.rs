@@ -2,17 +2,33 @@
 
 use faultline_model::prelude::*;
 
+use super::activity::{ClientActivity, ServerActivity};
 use super::client::Connection;
 use super::figures::{self, silence};
 use super::properties::{check_no_orphaned_lock, live_clients, newest_tree, servers};
 use super::zab::State;
 use super::{Call, Client, Knobs, Lock, Msg, Op, Outcome, Path, Server, Tree, Znode, ZooKeeper};
 
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    pub(super) server: ServerActivity,
+    client: ClientActivity,
+}
+
 impl ProtocolDisplay for ZooKeeper {
-    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
         match self {
-            ZooKeeper::Server(server) => server_summary(server, knobs, cast),
-            ZooKeeper::Client(client) => client_summary(client, cast),
+            ZooKeeper::Server(server) => display.server.update(server, step),
+            ZooKeeper::Client(_) => display.client.update(step),
+        }
+    }
+
+    fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
+        match self {
+            ZooKeeper::Server(server) => server_summary(server, display, knobs, cast),
+            ZooKeeper::Client(client) => client_summary(client, display, cast),
         }
     }
 
@@ -123,8 +139,9 @@ impl ProtocolDisplay for ZooKeeper {
                 .filter(|record| matches!(record.returned, Some((Response::Done(_), _))));
             done.filter(|record| is_counted(&record.op)).count()
         };
-        let notifications: u64 = live_clients(global).map(|(_, client)| client.notifications.0).sum();
-        vec![
+        let notifications: u64 =
+            live_clients(global).map(|(id, _)| global.display(id).client.notifications).sum();
+        let mut observables = vec![
             Observable::new("ensemble.leader", global.cast.format_names(&leaders)),
             Observable::new("ensemble.committed", committed),
             Observable::new("ensemble.lag", lag.unwrap_or(0)),
@@ -138,7 +155,17 @@ impl ProtocolDisplay for ZooKeeper {
                 "lock.silence",
                 owners.first().and_then(|&owner| silence(global, owner)).unwrap_or(0),
             ),
-        ]
+        ];
+        for (number, id) in (1..).zip(global.cast.of_kind(Kind::Client)) {
+            let client = &global.display(id).client;
+            let name = |quantity| format!("client{number}.{quantity}");
+            observables.extend([
+                Observable::new(name("last-read"), client.last_read.as_deref().unwrap_or("none")),
+                Observable::new(name("last-written"), client.last_written.as_deref().unwrap_or("none")),
+                Observable::new(name("notifications"), client.notifications),
+            ]);
+        }
+        observables
     }
 }
 
@@ -185,20 +212,20 @@ fn znodes_cell(tree: &Tree) -> Cell {
 }
 
 /// Shows the last write that the server has logged, dashed until it's applied, and any sync answered behind it.
-fn latest_cell(server: &Server) -> Option<Cell> {
+fn latest_cell(server: &Server, display: &DisplayState) -> Option<Cell> {
     let (zxid, data) = server.last_write()?;
     let write = Card::value(data).solid(zxid <= server.tree.zxid);
     let synced =
-        (server.activity.0.synced >= Some(zxid)).then(|| Card::new("synced").hue(Hue::Violet).solid(true));
+        (display.server.synced >= Some(zxid)).then(|| Card::new("synced").hue(Hue::Violet).solid(true));
     Some(Cell::row(msg!("log"), [write].into_iter().chain(synced)))
 }
 
 /// Counts down to the expiry of each open session in the lock's queue. Only the leader tracks these.
-fn session_cells(server: &Server, knobs: &Knobs, cast: &Cast) -> Vec<Cell> {
+fn session_cells(server: &Server, display: &DisplayState, knobs: &Knobs, cast: &Cast) -> Vec<Cell> {
     let queue = server.tree.children(&Path::lock());
     let sessions = queue.iter().filter_map(|(_, znode)| znode.creator);
     let countdown = |client: NodeId| {
-        let heard = *server.activity.0.last_heard.get(&client)?;
+        let heard = *display.server.last_heard.get(&client)?;
         Some(
             Cell::time_left(msg!("session"), cast.name(client), heard, heard + knobs.session_timeout)
                 .detail(),
@@ -208,7 +235,7 @@ fn session_cells(server: &Server, knobs: &Knobs, cast: &Cast) -> Vec<Cell> {
     tracked.filter_map(|session| countdown(session.client)).collect()
 }
 
-fn server_summary(server: &Server, knobs: &Knobs, cast: &Cast) -> NodeSummary {
+fn server_summary(server: &Server, display: &DisplayState, knobs: &Knobs, cast: &Cast) -> NodeSummary {
     let (role, hue) = match server.peer.state {
         State::Looking { .. } => (msg!("looking"), Hue::Pink),
         _ if !server.is_serving => (msg!("syncing"), Hue::Violet),
@@ -223,18 +250,18 @@ fn server_summary(server: &Server, knobs: &Knobs, cast: &Cast) -> NodeSummary {
         .cells((!queue.is_empty()).then(|| Cell::row(msg!("lock"), queue)))
         .cells([znodes_cell(&server.tree)])
         .cell("zxid", server.tree.zxid)
-        .cells(latest_cell(server))
-        .cells(session_cells(server, knobs, cast))
+        .cells(latest_cell(server, display))
+        .cells(session_cells(server, display, knobs, cast))
 }
 
-fn client_summary(client: &Client, cast: &Cast) -> NodeSummary {
+fn client_summary(client: &Client, display: &DisplayState, cast: &Cast) -> NodeSummary {
     let (role, hue, mood) = match client.lock {
         Lock::Held { .. } => (msg!("holder"), Hue::Green, Mood::Fine),
         _ if client.connection != Connection::Connected => (msg!("connecting"), Hue::Gray, Mood::Worried),
         Lock::Free if client.queue.is_empty() => (msg!("client"), Hue::Gray, Mood::Fine),
         _ => (msg!("waiting"), Hue::Gray, Mood::Busy),
     };
-    let activity = match (client.queue.front(), &client.last_result.0) {
+    let activity = match (client.queue.front(), &display.client.last_result) {
         (Some((_, op)), _) => Some(Cell::new(msg!("request"), op)),
         (None, result) => result.as_ref().map(|result| Cell::row(msg!("result"), [Card::value(result)])),
     };
@@ -253,9 +280,9 @@ fn client_summary(client: &Client, cast: &Cast) -> NodeSummary {
         .cells((!client.watches.is_empty()).then(|| Cell::row(msg!("watch"), watched)))
         .cells(activity)
         .cell(msg!("server"), cast.name(client.server))
-        .cells(data(msg!("last read"), &client.last_read.0))
-        .cells(data(msg!("last write"), &client.last_written.0))
-        .cells((client.notifications.0 > 0).then(|| Cell::row(msg!("heard"), [notice])))
+        .cells(data(msg!("last read"), &display.client.last_read))
+        .cells(data(msg!("last write"), &display.client.last_written))
+        .cells((display.client.notifications > 0).then(|| Cell::row(msg!("heard"), [notice])))
         .cells(client.lock.znode().map(|_| Cell::row(msg!("thinks"), [belief.solid(true)])))
 }
 

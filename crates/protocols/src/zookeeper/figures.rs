@@ -145,8 +145,8 @@ fn short_name(path: &Path) -> String {
 
 /// Returns the whole seconds since a leader last heard of a client, by the leader's clock.
 pub(super) fn silence(global: &Global<'_>, client: NodeId) -> Option<u64> {
-    let (id, leader, _) = servers(global).find(|(_, server, is_up)| *is_up && server.peer.is_leading())?;
-    let heard = *leader.activity.0.last_heard.get(&client)?;
+    let (id, ..) = servers(global).find(|(_, server, is_up)| *is_up && server.peer.is_leading())?;
+    let heard = *global.display(id).server.last_heard.get(&client)?;
     Some((global.clock)(id).monotonic(global.now).0.saturating_sub(heard.0) / Duration::secs(1).0)
 }
 
@@ -160,12 +160,12 @@ pub(super) fn load(global: &Global<'_>) -> Figure {
     let waiting = |text: &str| Card::new(text).hue(Hue::Violet);
     let answered = |text: &str| Card::new(text).hue(Hue::Teal).solid(true);
     let asked = global.history.iter().filter(|record| matches!(record.op, Op::Read(_))).count() as u64;
-    let served: u64 = servers(global).map(|(_, server, _)| server.activity.0.reads).sum();
+    let served: u64 = global.displays().map(|display| display.server.reads).sum();
     let bars = tiles(asked.saturating_sub(served), waiting(""));
     let mut lanes = vec![Lane { label: tr!("Clients").to_owned(), bars, ..Lane::default() }];
-    lanes.extend(servers(global).map(|(id, server, _)| Lane {
+    lanes.extend(servers(global).map(|(id, ..)| Lane {
         node: Some(id),
-        bars: tiles(server.activity.0.reads, answered("")),
+        bars: tiles(global.display(id).server.reads, answered("")),
         ..Lane::default()
     }));
     let key = vec![waiting(tr!("read to answer")), answered(tr!("read answered"))];

@@ -14,6 +14,7 @@
 //!
 //! A run starts with S1 leading epoch 1 and a session open for every client.
 
+mod activity;
 mod client;
 mod display;
 mod figures;
@@ -30,7 +31,7 @@ use faultline_model::prelude::*;
 pub use client::Client;
 pub use lock::Lock;
 pub use properties::Ghost;
-pub use server::{Activity, Server};
+pub use server::Server;
 pub use tree::{Call, CreateMode, Outcome, Path, Request, RequestId, SessionId, Tree, Watch, Znode};
 pub use zab::{Freshness, Peer, Stable, Txn, Vote, Zxid};
 

@@ -8,18 +8,6 @@ use super::{
     ACCEPT_CLIENT, BEHIND_CLIENT, Call, Ctx, EXPIRE, FORWARD, LOCAL_READ, Msg, Outcome, PONG, Peer,
     REJECT_SESSION, Request, RequestId, SYNC, SessionId, Timer, Tree, Txn, Watch, Zxid,
 };
-use crate::display_only::DisplayOnly;
-
-/// A server's recent work for clients, kept for display.
-#[derive(Clone, Debug, Default, Serialize)]
-pub struct Activity {
-    /// The number of reads answered since the server started.
-    pub reads: u64,
-    /// The zxid in the leader's latest answer to a sync.
-    pub synced: Option<Zxid>,
-    /// On the leader, the local time at which each client's session was last renewed.
-    pub last_heard: SortedMap<NodeId, Time>,
-}
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Server {
@@ -33,14 +21,13 @@ pub struct Server {
     pub syncs: Vec<(RequestId, Zxid)>,
     /// On followers, the sessions heard from since the leader's last ping.
     pub touched: SortedSet<SessionId>,
-    pub activity: DisplayOnly<Activity>,
 }
 
 impl Server {
     pub(super) fn boot(peer: Peer, cx: &mut Ctx<'_>) -> Server {
-        let (watches, syncs, touched, activity) = Default::default();
+        let (watches, syncs, touched) = Default::default();
         let tree = Tree::initial(cx.cast());
-        let mut server = Server { peer, tree, is_serving: false, watches, syncs, touched, activity };
+        let mut server = Server { peer, tree, is_serving: false, watches, syncs, touched };
         server.catch_up(cx);
         server
     }
@@ -73,7 +60,6 @@ impl Server {
             Msg::Synced(id, zxid) if self.is_serving => {
                 cx.because(SYNC);
                 self.syncs.push((id, zxid));
-                self.activity.0.synced = Some(zxid);
             }
             Msg::Ping { epoch, proposed, committed } => {
                 self.peer.on_ping(from, (epoch, proposed, committed), &mut self.touched, cx);
@@ -128,7 +114,6 @@ impl Server {
         if !self.peer.is_leading() {
             self.touched.insert(session);
         } else if self.tree.is_open(session) {
-            self.activity.0.last_heard.insert(session.client, cx.monotonic_time());
             cx.set_timer(Timer::Expiry(session), cx.params().session_timeout);
         }
     }
@@ -166,7 +151,6 @@ impl Server {
             _ => return self.order(cx.me(), request, cx),
         };
         cx.because(LOCAL_READ);
-        self.activity.0.reads += 1;
         respond(&self.tree, request.id, outcome, cx);
     }
 

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use faultline_model::{
     self as model, Cast, Cx, History, Member, MessageLabel, Metadata, NodeEnv, NodeId, NodeSummary, OpForm,
     OpId, OpRecord, Operation, Property, Protocol, ProtocolDisplay, ProtocolValue, Renaming, Rng,
-    StableHasher, Time, TimerChange,
+    StableHasher, Time, TimerChange, Transition, Trigger,
 };
 
 use super::{
@@ -22,7 +22,7 @@ use crate::variant::variant_name;
 use crate::{BehaviorView, Tree};
 
 // These wrappers tie a value to its protocol, since several protocols can share a type such as `()`.
-struct StateOf<P: Protocol>(P);
+struct StateOf<P: ProtocolDisplay>(P, P::DisplayState);
 struct MessageOf<P: Protocol>(P::Msg, Hashes);
 struct TimerOf<P: Protocol>(P::Timer);
 struct OpOf<P: Protocol>(P::Op);
@@ -44,7 +44,7 @@ macro_rules! hash_value {
 
 macro_rules! impl_value {
     ($($wrapper:ident: $variant:ident),+) => {$(
-        impl<P: Protocol> Value for $wrapper<P> {
+        impl<P: ProtocolDisplay> Value for $wrapper<P> {
             fn hash(&self, renaming: Option<&Renaming>, hasher: &mut StableHasher) {
                 hash_value!($variant, &self.0, renaming, hasher);
             }
@@ -72,13 +72,13 @@ fn downcast<T: Any>(value: &dyn Any) -> &T {
 }
 
 #[inline(always)]
-pub(crate) fn state<P: Protocol>(state: &dyn State) -> &P {
+pub(crate) fn state<P: ProtocolDisplay>(state: &dyn State) -> &P {
     &downcast::<StateOf<P>>(state).0
 }
 
 #[inline(always)]
-fn state_mut<P: Protocol>(state: &mut dyn State) -> &mut P {
-    let Some(StateOf(state)) = (state as &mut dyn Any).downcast_mut() else { wrong_protocol() };
+fn state_mut<P: ProtocolDisplay>(state: &mut dyn State) -> &mut StateOf<P> {
+    let Some(state) = (state as &mut dyn Any).downcast_mut() else { wrong_protocol() };
     state
 }
 
@@ -102,11 +102,20 @@ fn erase_message<P: ProtocolDisplay>(msg: P::Msg) -> Rc<dyn Message> {
     Rc::new(MessageOf::<P>(msg, Hashes::default()))
 }
 
+/// Copies an input before its handler consumes it.
+fn trigger<P: Protocol>(input: &Input) -> Trigger<P> {
+    match input {
+        Input::Message(header, msg) => Trigger::Message(header.from, message::<P>(&**msg).clone()),
+        Input::Timer(timer, _) => Trigger::Timer(downcast::<TimerOf<P>>(&*timer.value).0.clone()),
+        Input::Request(_, op) => Trigger::Request(downcast::<OpOf<P>>(&**op).0.clone()),
+    }
+}
+
 /// Recently used timers, indexed by hash. Protocols set and cancel the same few timers over and over, and this saves
 /// allocating them each time.
 struct TimerCache<P: Protocol>([Option<Rc<TimerOf<P>>>; 16]);
 
-impl<P: Protocol> TimerCache<P> {
+impl<P: ProtocolDisplay> TimerCache<P> {
     #[inline(always)]
     fn erase(&mut self, timer: P::Timer) -> Timer {
         let hash = hash_with(|hasher| timer.hash(hasher));
@@ -124,12 +133,17 @@ impl<P: Protocol> TimerCache<P> {
     }
 }
 
-impl<P: Protocol> State for StateOf<P> {
+impl<P: ProtocolDisplay> State for StateOf<P> {
     fn clone_box(&self) -> Box<dyn State> {
-        Box::new(StateOf(self.0.clone()))
+        Box::new(StateOf(self.0.clone(), self.1.clone()))
     }
     fn copy_from(&mut self, other: &dyn State) {
-        self.0.clone_from(state(other));
+        let StateOf(state, display) = downcast::<Self>(other);
+        self.0.clone_from(state);
+        self.1.clone_from(display);
+    }
+    fn display(&self) -> &dyn Any {
+        &self.1
     }
     fn tree(&self) -> Tree {
         Tree::from_value(&self.0)
@@ -166,7 +180,7 @@ impl<P: ProtocolDisplay> Message for MessageOf<P> {
     }
 }
 
-impl<P: Protocol> TimerValue for TimerOf<P> {
+impl<P: ProtocolDisplay> TimerValue for TimerOf<P> {
     fn kind(&self) -> &'static str {
         variant_name(&self.0)
     }
@@ -180,6 +194,7 @@ pub(crate) struct Typed<P: Protocol> {
     pub definition: Rc<Definition<P>>,
     pub history: History<P>,
     pub ghost: Rc<P::Ghost>,
+    is_display_frozen: bool,
     /// Empty between events, and kept so that running a handler doesn't allocate.
     outbox: model::Outbox<P>,
     timers: TimerCache<P>,
@@ -192,6 +207,9 @@ pub(crate) struct Definition<P: Protocol> {
 }
 
 impl<P: ProtocolDisplay> Typed<P> {
+    /// Whether the protocol has display state. If not, the code that updates it is left out.
+    const HAS_DISPLAY: bool = size_of::<P::DisplayState>() > 0;
+
     pub fn new(params: P::Params) -> Typed<P> {
         Typed::from_parts(
             Rc::new(Definition { params, properties: P::properties() }),
@@ -205,6 +223,7 @@ impl<P: ProtocolDisplay> Typed<P> {
             definition,
             history,
             ghost,
+            is_display_frozen: false,
             outbox: model::Outbox::default(),
             timers: TimerCache([const { None }; _]),
         }
@@ -213,11 +232,6 @@ impl<P: ProtocolDisplay> Typed<P> {
     #[inline(always)]
     pub fn of(protocol: &dyn AnyProtocol) -> &Typed<P> {
         downcast(protocol)
-    }
-
-    #[inline(always)]
-    fn cx<'a>(&'a mut self, env: NodeEnv<'a>) -> Cx<'a, P> {
-        Cx::new(env, &self.definition.params, &mut self.outbox)
     }
 
     /// Moves what a handler has emitted into `outbox`, whose lists must be empty.
@@ -247,7 +261,9 @@ impl<P: ProtocolDisplay> Typed<P> {
 
 impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
     fn clone_box(&self) -> Box<dyn AnyProtocol> {
-        Box::new(Typed::from_parts(Rc::clone(&self.definition), self.history.clone(), Rc::clone(&self.ghost)))
+        let copy =
+            Typed::from_parts(Rc::clone(&self.definition), self.history.clone(), Rc::clone(&self.ghost));
+        Box::new(Typed { is_display_frozen: self.is_display_frozen, ..copy })
     }
 
     fn copy_from(&mut self, other: &dyn AnyProtocol) -> bool {
@@ -255,7 +271,12 @@ impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
         self.definition.clone_from(&other.definition);
         self.history.clone_from(&other.history);
         self.ghost.clone_from(&other.ghost);
+        self.is_display_frozen = other.is_display_frozen;
         true
+    }
+
+    fn freeze_display(&mut self) {
+        self.is_display_frozen = true;
     }
 
     fn metadata(&self) -> &'static Metadata {
@@ -274,7 +295,8 @@ impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
         P::needs_worker(msg.map(message::<P>))
     }
     fn summary(&self, node: &dyn State, cast: &Cast) -> NodeSummary {
-        state::<P>(node).summary(&self.definition.params, cast)
+        let StateOf(state, display) = downcast::<StateOf<P>>(node);
+        state.summary(&self.definition.params, cast, display)
     }
 
     fn forms(&self, role: &str) -> Vec<OpForm> {
@@ -311,21 +333,32 @@ impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
         env: NodeEnv<'_>,
         outbox: &mut Outbox,
     ) -> Box<dyn State> {
-        let mut cx = self.cx(env);
+        let mut cx = Cx::new(env, &self.definition.params, &mut self.outbox);
         let mut state = P::boot(disk.map(|disk| downcast::<DurableOf<P>>(disk).0.clone()), &mut cx);
         if joins && let Some(membership) = P::MEMBERSHIP {
             (membership.on_join)(&mut state, &mut cx);
         }
+        let mut display = P::DisplayState::default();
+        if Self::HAS_DISPLAY && !self.is_display_frozen {
+            state.update_display(&mut display, &Transition::new(&Trigger::Boot, &cx, &self.history));
+        }
         self.drain_into(outbox);
-        Box::new(StateOf(state))
+        Box::new(StateOf(state, display))
     }
 
     fn handle(&mut self, state: &mut dyn State, input: Input, env: NodeEnv<'_>, outbox: &mut Outbox) {
-        let (state, cx) = (state_mut::<P>(state), &mut self.cx(env));
+        let StateOf(state, display) = state_mut::<P>(state);
+        let cx = &mut Cx::new(env, &self.definition.params, &mut self.outbox);
+        let trigger = if Self::HAS_DISPLAY && !self.is_display_frozen { Some(trigger(&input)) } else { None };
         match input {
             Input::Message(header, msg) => state.on_message(header.from, take_message::<P>(msg), cx),
             Input::Timer(timer, _) => state.on_timer(downcast::<TimerOf<P>>(&*timer.value).0.clone(), cx),
             Input::Request(id, op) => state.on_request(id, downcast::<OpOf<P>>(&*op).0.clone(), cx),
+        }
+        if Self::HAS_DISPLAY
+            && let Some(trigger) = &trigger
+        {
+            state.update_display(display, &Transition::new(trigger, cx, &self.history));
         }
         self.drain_into(outbox);
     }
@@ -337,7 +370,12 @@ impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
         env: NodeEnv<'_>,
         outbox: &mut Outbox,
     ) {
-        state_mut::<P>(state).on_persisted(&downcast::<DurableOf<P>>(durable).0, &mut self.cx(env));
+        let StateOf(state, display) = state_mut::<P>(state);
+        let cx = &mut Cx::new(env, &self.definition.params, &mut self.outbox);
+        state.on_persisted(&downcast::<DurableOf<P>>(durable).0, cx);
+        if Self::HAS_DISPLAY && !self.is_display_frozen {
+            state.update_display(display, &Transition::new(&Trigger::Persisted, cx, &self.history));
+        }
         self.drain_into(outbox);
     }
 

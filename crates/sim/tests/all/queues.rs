@@ -79,7 +79,9 @@ impl Protocol for Service {
 }
 
 impl ProtocolDisplay for Service {
-    fn summary(&self, _: &NoParams, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &NoParams, _: &Cast, _: &()) -> NodeSummary {
         NodeSummary::default()
     }
 

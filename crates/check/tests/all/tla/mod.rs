@@ -251,7 +251,9 @@ impl Protocol for TwoPhase {
 }
 
 impl ProtocolDisplay for TwoPhase {
-    fn summary(&self, _: &Constants, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &Constants, _: &Cast, _: &()) -> NodeSummary {
         NodeSummary::default()
     }
 

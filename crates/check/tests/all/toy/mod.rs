@@ -157,7 +157,9 @@ impl Protocol for Toy {
 }
 
 impl ProtocolDisplay for Toy {
-    fn summary(&self, _: &ToyParams, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &ToyParams, _: &Cast, _: &()) -> NodeSummary {
         NodeSummary::default()
     }
 

@@ -175,7 +175,9 @@ impl Protocol for Toy {
 }
 
 impl ProtocolDisplay for Toy {
-    fn summary(&self, _: &NoParams, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &NoParams, _: &Cast, _: &()) -> NodeSummary {
         NodeSummary { role: "beater".to_owned(), timer_arc: Some("pulse"), ..NodeSummary::default() }
     }
 

@@ -92,7 +92,9 @@ impl Protocol for Lamp {
 }
 
 impl ProtocolDisplay for Lamp {
-    fn summary(&self, _: &NoParams, _: &Cast) -> NodeSummary {
+    type DisplayState = ();
+
+    fn summary(&self, _: &NoParams, _: &Cast, _: &()) -> NodeSummary {
         NodeSummary { role: (if self.lit { "lit" } else { "dark" }).to_owned(), ..NodeSummary::default() }
     }
 
