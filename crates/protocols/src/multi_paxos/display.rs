@@ -114,7 +114,6 @@ impl ProtocolDisplay for MultiPaxos {
     ///
     /// - `leader.prepares`, the number of times that phase 1 was completed
     /// - `leader.round-trips`, the number of times that either phase was completed
-    /// - `leader.queued`, the number of commands that are waiting for phase 1
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let total = |count: fn(&DisplayState) -> u64| global.displays().map(count).sum::<u64>();
         let mut observables = shared::observables(global);

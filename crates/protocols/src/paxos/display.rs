@@ -97,7 +97,6 @@ impl ProtocolDisplay for Paxos {
 
     /// Returns these observables, with "none" for a missing value:
     ///
-    /// - `ballots.started`
     /// - `chosen.count`, the number of distinct values chosen
     /// - `chosen.value` and `chosen.ballot`, from the lowest ballot that chose a value
     /// - `a1.promised` and `a1.accepted` (the value), for each acceptor

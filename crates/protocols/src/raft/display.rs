@@ -119,8 +119,7 @@ impl ProtocolDisplay for Raft {
     /// Returns these observables, with "none" or 0 for a missing value:
     ///
     /// - `leader.name` and `leader.term`, for the most recent term that elected a leader
-    /// - `election.term`, the highest term that any server has reached, and `election.failed`, the terms since the
-    ///   last one that elected a leader
+    /// - `election.failed`, the terms since the last one that elected a leader
     /// - `servers.down`, the number of crashed servers
     /// - `requests.wait-ms`, how long requests have been going unanswered
     /// - `log.committed`, the highest index that any leader has committed

@@ -115,7 +115,6 @@ impl ProtocolDisplay for RemoteProcedureCall {
     /// - `account.balance`, the total that has been credited
     /// - `payments.charged-with-error`, the calls that took effect but raised an exception
     /// - `duplicates.caught`, the duplicates that the bank has recognized since it last started
-    /// - `threads.busy`, and `threads.past-check` for those that won't check their call's ID again
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let (id, bank) = bank(global);
         let is_charged_with_error = |record: &OpRecord<Self>| {
