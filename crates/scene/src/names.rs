@@ -40,9 +40,15 @@ impl Names {
 
     /// Like [`Timeline::narrate`], but with these names.
     pub fn narrate(&self, timeline: &Timeline, event: u32) -> Option<Narration> {
-        let narration = timeline.narrate(event)?;
-        let (text, headline) = (self.in_text(&narration.text), self.in_text(&narration.headline));
-        Some(Narration { text, headline, ..narration })
+        let world = timeline.world();
+        let Some(system) = world.as_system().filter(|_| !self.0.is_empty()) else {
+            return timeline.narrate(event);
+        };
+        Some(system.narrate_with(
+            &self.rename(world.cast()),
+            timeline.event(event)?,
+            timeline.action_at(event),
+        ))
     }
 
     /// Replaces the numbered ids in finished text, such as the reason for a verdict. Other ids, such as "A" and

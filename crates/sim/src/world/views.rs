@@ -123,10 +123,15 @@ impl System {
     }
 
     pub(super) fn narrate(&self, event: &Event, action: Option<&Action>) -> Narration {
+        self.narrate_with(&self.cluster.cast, event, action)
+    }
+
+    /// Describes an event, calling the nodes by their names in `names`.
+    pub fn narrate_with(&self, names: &Cast, event: &Event, action: Option<&Action>) -> Narration {
         let cast = &self.cluster.cast;
         let slot = self.slots.get(event.node.index());
         let epoch_name = slot.map_or("", |slot| self.protocol.summary(&*slot.state, cast).epoch_name);
-        narrate(self.protocol.metadata(), cast, epoch_name, event, action)
+        narrate(self.protocol.metadata(), names, epoch_name, event, action)
     }
 
     pub(super) fn forms(&self, node: NodeId) -> Vec<OpForm> {
