@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
-use faultline_model::StableHasher;
+use faultline_model::{Scope, StableHasher};
 use faultline_sim::{Action, AnyWorld};
 
 use crate::bounds::symmetry_classes;
@@ -343,7 +343,7 @@ fn validate(world: &dyn AnyWorld, property: Option<&str>, bounds: &Bounds) -> Re
     }
     if let Some(name) = property {
         let mut invariants: Vec<String> =
-            world.verdicts().into_iter().filter(|v| v.scope == "always").map(|v| v.property).collect();
+            world.verdicts().into_iter().filter(|v| v.scope == Scope::Always).map(|v| v.property).collect();
         if !bounds.limits.is_empty() {
             invariants.push(Limits::PROPERTY.to_owned());
         }

@@ -11,7 +11,8 @@ use crate::{
 };
 
 /// The temporal scope of a property, which determines when it counts as violated.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Scope {
     /// A safety property, violated by any state in which it does not hold.
     Always,

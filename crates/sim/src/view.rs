@@ -5,8 +5,8 @@
 use std::sync::Arc;
 
 use faultline_model::{
-    Annotation, Body, Cell, Checker, Duration, Hue, MilestoneRef, Mood, MsgId, NodeId, Prominence, Time,
-    Tokens,
+    Annotation, Body, Cell, Checker, Duration, Hue, MilestoneRef, Mood, MsgId, NodeId, Prominence, Scope,
+    Time, Tokens,
 };
 use serde::{Serialize, Serializer};
 
@@ -312,8 +312,8 @@ pub struct VerdictView {
     /// The standard correctness condition that the property is an instance of, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub checker: Option<Checker>,
-    /// "always", "eventually" or "sometimes".
-    pub scope: &'static str,
+    /// Whether this is a safety, liveness or reachability property.
+    pub scope: Scope,
     /// Whether an "always" property holds, or an "eventually" or "sometimes" property has been reached.
     pub holds: bool,
     /// The explanation, if the property does not hold.
@@ -329,7 +329,7 @@ pub struct VerdictView {
 impl VerdictView {
     /// Returns `true` if this is an "always" property that does not hold.
     pub fn is_violated(&self) -> bool {
-        self.scope == "always" && !self.holds
+        self.scope == Scope::Always && !self.holds
     }
 }
 

@@ -322,11 +322,7 @@ impl<P: ProtocolDisplay> AnyWorld for World<P> {
                     sentence: property.sentence.to_owned(),
                     source: property.source.to_owned(),
                     checker: property.checker,
-                    scope: match property.scope {
-                        Scope::Always => "always",
-                        Scope::Eventually => "eventually",
-                        Scope::Sometimes => "sometimes",
-                    },
+                    scope: property.scope,
                     holds,
                     reason: evidence.reason,
                     nodes: self.system.names(&evidence.nodes),

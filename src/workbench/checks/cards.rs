@@ -1,5 +1,6 @@
 //! Displays each property's verdict at the cursor, with its explanation and the event that last changed it.
 
+use faultline_model::Scope;
 use faultline_sim::{LastChange, VerdictView};
 
 use super::evidence::{Evidence, Violation, use_evidence};
@@ -18,7 +19,7 @@ impl VerdictState {
     fn from_verdict(verdict: &VerdictView) -> VerdictState {
         match (verdict.holds, verdict.scope) {
             (true, _) => VerdictState::Holds,
-            (false, "always") => VerdictState::Violated,
+            (false, Scope::Always) => VerdictState::Violated,
             (false, _) => VerdictState::Pending,
         }
     }
@@ -40,9 +41,9 @@ impl VerdictState {
     }
 
     /// Returns the screen reader text for the symbol.
-    fn label(self, scope: &str) -> &'static str {
+    fn label(self, scope: Scope) -> &'static str {
         match (self, scope) {
-            (VerdictState::Holds, "always") => tr!("holds"),
+            (VerdictState::Holds, Scope::Always) => tr!("holds"),
             (VerdictState::Holds, _) => tr!("has happened"),
             (VerdictState::Violated, _) => tr!("is violated"),
             (VerdictState::Pending, _) => tr!("not yet"),
@@ -81,9 +82,9 @@ fn render_card(evidence: Evidence, verdict: VerdictView, since: Signal<Option<La
     let (run, navigator) = (use_run(), use_navigator());
     let state = VerdictState::from_verdict(&verdict);
     let kind = match verdict.scope {
-        "always" => tr!("must always hold"),
-        "eventually" => tr!("must eventually hold"),
-        _ => tr!("can happen"),
+        Scope::Always => tr!("must always hold"),
+        Scope::Eventually => tr!("must eventually hold"),
+        Scope::Sometimes => tr!("can happen"),
     };
     let explanation = (!verdict.reason.is_empty())
         .then(|| view! { <p class="verdict-reason">{run.names().in_text(&verdict.reason)}</p> });
@@ -144,7 +145,7 @@ fn render_node_chip(id: &str) -> View {
 mod tests {
     use super::*;
 
-    fn verdict(scope: &'static str, holds: bool) -> VerdictView {
+    fn verdict(scope: Scope, holds: bool) -> VerdictView {
         VerdictView {
             property: "p".to_owned(),
             sentence: "P".to_owned(),
@@ -160,9 +161,9 @@ mod tests {
 
     #[test]
     fn only_invariants_can_be_violated() {
-        assert_eq!(VerdictState::from_verdict(&verdict("always", false)), VerdictState::Violated);
-        assert_eq!(VerdictState::from_verdict(&verdict("eventually", false)), VerdictState::Pending);
-        assert_eq!(VerdictState::from_verdict(&verdict("sometimes", false)), VerdictState::Pending);
-        assert_eq!(VerdictState::from_verdict(&verdict("sometimes", true)), VerdictState::Holds);
+        assert_eq!(VerdictState::from_verdict(&verdict(Scope::Always, false)), VerdictState::Violated);
+        assert_eq!(VerdictState::from_verdict(&verdict(Scope::Eventually, false)), VerdictState::Pending);
+        assert_eq!(VerdictState::from_verdict(&verdict(Scope::Sometimes, false)), VerdictState::Pending);
+        assert_eq!(VerdictState::from_verdict(&verdict(Scope::Sometimes, true)), VerdictState::Holds);
     }
 }

@@ -1,6 +1,6 @@
 //! The counterexample search form and its progress display.
 
-use faultline_model::format;
+use faultline_model::{Scope, format};
 
 use super::budget::{BUDGETS, Budget, MAX_MEMORY_MIB};
 use super::search_panel::{SearchPanel, SearchStatus};
@@ -14,7 +14,7 @@ pub fn SearchForm() -> impl IntoView {
     let (run, search_panel) = (use_run(), expect_context::<SearchPanel>());
     let invariants = Memo::new(move |_| {
         let view = run.view();
-        let invariants = view.verdicts.iter().filter(|verdict| verdict.scope == "always");
+        let invariants = view.verdicts.iter().filter(|verdict| verdict.scope == Scope::Always);
         invariants.map(|verdict| (verdict.property.clone(), verdict.sentence.clone())).collect::<Vec<_>>()
     });
     let server_count = Memo::new(move |_| run.view().nodes.iter().filter(|node| !node.is_client).count());

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultline_model::{format, sort_by_key};
+use faultline_model::{Scope, format, sort_by_key};
 use faultline_scene::Names;
 use faultline_sim::{BranchView, Comparison, NodeView, Timeline, VerdictView};
 
@@ -162,8 +162,8 @@ fn compare_branches(timeline: &Timeline, names: &Names, a: usize, b: usize) -> C
 
 fn describe_verdict(verdict: &VerdictView) -> String {
     match (verdict.scope, verdict.holds) {
-        ("always", true) => tr!("✓ holds").to_owned(),
-        ("always", false) => tr!("✕ violated: {reason}", reason = verdict.reason),
+        (Scope::Always, true) => tr!("✓ holds").to_owned(),
+        (Scope::Always, false) => tr!("✕ violated: {reason}", reason = verdict.reason),
         (_, true) => tr!("✓ reached").to_owned(),
         (_, false) => tr!("not reached").to_owned(),
     }

@@ -2,7 +2,7 @@
 //! on randomly generated ones.
 
 use faultline_check::{Bounds, Search, SearchOutcome, default_requests};
-use faultline_model::NodeId;
+use faultline_model::{NodeId, Scope};
 use faultline_protocols::abd_register::AbdRegister;
 use faultline_protocols::last_writer_wins::LastWriterWins;
 use faultline_protocols::lease_lock::LeaseLock;
@@ -50,7 +50,7 @@ fn compare_sleep_sets(world: &dyn AnyWorld, property: Option<&str>, bounds: &Bou
 
 /// Checks each invariant separately, so that the first violation doesn't mask the others.
 fn compare_each_invariant(world: &dyn AnyWorld, bounds: &Bounds) {
-    let invariants = world.verdicts().into_iter().filter(|verdict| verdict.scope == "always");
+    let invariants = world.verdicts().into_iter().filter(|verdict| verdict.scope == Scope::Always);
     for property in invariants.map(|verdict| verdict.property) {
         compare_sleep_sets(world, Some(&property), bounds);
     }

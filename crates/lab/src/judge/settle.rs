@@ -1,6 +1,6 @@
 //! The end of every run: faults are repaired, and the nodes get a fair chance to finish their work.
 
-use faultline_model::{Duration, NodeId};
+use faultline_model::{Duration, NodeId, Scope};
 use faultline_sim::{Action, AnyWorld, Disk, VerdictView};
 
 use super::execution::{Execution, Timing, Violation};
@@ -56,7 +56,7 @@ pub(super) fn message_budget(execution: &Execution, plan: &Plan) -> Option<u32> 
 
 /// Returns the verdict of a liveness property that doesn't hold yet.
 pub(super) fn unmet_goal(world: &dyn AnyWorld) -> Option<VerdictView> {
-    world.verdicts().into_iter().find(|verdict| verdict.scope == "eventually" && !verdict.holds)
+    world.verdicts().into_iter().find(|verdict| verdict.scope == Scope::Eventually && !verdict.holds)
 }
 
 /// Runs events in order until the goal is met. Timers may go on forever, so it doesn't wait for them.

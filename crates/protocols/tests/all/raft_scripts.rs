@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use faultline_model::{KnobKind, Params};
+use faultline_model::{KnobKind, Params, Scope};
 use faultline_protocols::raft::{RULES, Raft, RaftParams};
 use faultline_sim::Timeline;
 use faultline_sim::script::Script;
@@ -103,7 +103,7 @@ fn initial_states_satisfy_invariants() {
         let script =
             Script::parse(&format!("protocol raft\nset start = {start}")).expect("script should parse");
         let timeline = golden::timeline::<Raft>(&script);
-        for verdict in timeline.world().verdicts().into_iter().filter(|v| v.scope == "always") {
+        for verdict in timeline.world().verdicts().into_iter().filter(|v| v.scope == Scope::Always) {
             assert!(verdict.holds, "{start}: {}", verdict.reason);
         }
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use faultline_catalog::{KnobInfo, ProtocolInfo};
-use faultline_model::{KnobKind, Observable};
+use faultline_model::{KnobKind, Observable, Scope};
 use faultline_sim::Scenario;
 
 /// Broken variants that the test must catch, as (protocol, disabled rule, violated property).
@@ -228,8 +228,8 @@ impl Spec {
             let index = info.properties.iter().position(|property| property.id == name)?;
             let id = info.properties[index].id;
             match verdicts[index].scope {
-                "always" => Some(Goal::Safety(id)),
-                "eventually" => Some(Goal::Liveness(id)),
+                Scope::Always => Some(Goal::Safety(id)),
+                Scope::Eventually => Some(Goal::Liveness(id)),
                 _ => None,
             }
         };
