@@ -24,18 +24,14 @@ mod exploration;
 mod faults;
 pub mod file;
 mod handler;
-mod lifecycle;
 pub mod link;
 mod link_filters;
 mod membership;
-mod merged_log;
 mod narrate;
 mod network;
 mod plan;
 mod predicate;
-mod provenance;
 mod queue;
-mod request_trace;
 mod run;
 pub mod script;
 mod setup;
@@ -63,12 +59,8 @@ pub use event::{Event, EventKind, Loss};
 pub use events::Events;
 pub use exploration::{PendingMessage, PendingTimer};
 pub use file::RunFile;
-pub use lifecycle::{Lifecycle, MessageStatus, copied_from, lifecycle};
-pub use merged_log::{LogLine, MergedLog, merge_logs};
-pub use plan::{Plan, PlanChange, PlanEntry, PlanError, PlanLine, PlanState, PlanView};
+pub use plan::{Plan, PlanEntry, PlanError, PlanLine, PlanState, PlanView};
 pub use predicate::{CompareOp, CountRange, Evaluation, Moment, Predicate, PredicateError, Progress};
-pub use provenance::{FieldOrigin, LastChange};
-pub use request_trace::{SpanKind, TraceRoot, TraceSpan, is_logged, trace};
 pub use run::{Intervention, Run, RunError, Scenario};
 pub use script::{Player, Script, ScriptError, ScriptFailure, describe_action, export, perform};
 pub use setup::Setup;
@@ -79,7 +71,7 @@ pub use timeline::{
 pub use tree::{OutlineRow, PathError, Row, TextRun, Tree, TreeJson, outline, rows};
 pub use variant::variant_name;
 pub use verdict::system_verdict;
-pub use verdict_history::verdict_changes;
+pub use verdict_history::{LastChange, verdict_changes};
 pub use view::{
     AnnotationRecord, BehaviorView, ClockSyncView, EdgeView, InFlightMessage, LinkView, Load, Measurement,
     NamedNode, Narration, NextView, NodeView, Operation, Status, TimerView, VerdictView, WorldView,

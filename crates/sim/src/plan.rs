@@ -17,7 +17,7 @@ use crate::{Act, Action, ActionError, AnyWorld, Event, Run};
 /// An action scheduled for a specific time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlanEntry {
-    /// The entry's id, starting at 1. Moving an entry does not change its id.
+    /// The entry's id, starting at 1.
     pub id: u32,
     /// The true time at which to perform the action.
     pub at: Time,
@@ -57,23 +57,9 @@ pub enum PlanError {
     /// The change affects events before this time, which the timeline has forgotten.
     #[error("{}", tr!("this run can’t be rewound to before {time}", time = .0))]
     Forgotten(Time),
-    /// No entry has this id.
-    #[error("{}", tr!("the plan has no entry number {id}", id = .0))]
-    UnknownEntry(u32),
     /// A loaded entry is out of order or contradicts the run's interventions.
     #[error("{}", tr!("plan entry {number} is inconsistent with the run", number = .0))]
     Inconsistent(usize),
-}
-
-/// The outcome of editing a plan.
-#[derive(Clone, Debug, PartialEq)]
-pub struct PlanChange {
-    /// The plan before the edit. Pass it to [`crate::Timeline::set_plan`] to undo.
-    pub previous_plan: Plan,
-    /// The previously current branch, if the edit affected recorded history and so started a new one.
-    pub previous_branch: Option<usize>,
-    /// The ids of the entries that were added or moved.
-    pub entries: Vec<u32>,
 }
 
 /// The state of a plan entry.
@@ -98,8 +84,6 @@ pub struct PlanView {
     pub at: Time,
     /// The action in script syntax, such as "crash S2".
     pub text: String,
-    /// The first word of `text`, used to pick an icon.
-    pub verb: String,
     /// The entry's state on this branch, regardless of the cursor position.
     pub state: PlanState,
     /// The number of the resulting event, once the entry has been performed or skipped.
@@ -136,9 +120,8 @@ impl Plan {
         self.entries.is_empty()
     }
 
-    /// Schedules an action and returns the new entry ids. Each entry is a single event, so an action on
-    /// both directions of a link produces two.
-    pub fn add(&mut self, at: Time, act: Act) -> Result<Vec<u32>, PlanError> {
+    /// Schedules an action. Each entry is a single event, so an action on both directions of a link produces two.
+    pub fn add(&mut self, at: Time, act: Act) -> Result<(), PlanError> {
         if at.0 > Run::MAX_MICROS {
             return Err(PlanError::TooLate(at));
         }
@@ -150,45 +133,23 @@ impl Plan {
         if self.entries.len() + acts.len() > Plan::MAX_ENTRIES || self.bytes + bytes > Plan::MAX_BYTES {
             return Err(PlanError::Full);
         }
-        let mut ids = vec![];
         for act in acts {
             self.last_id += 1;
             self.insert(PlanEntry { id: self.last_id, at, act });
-            ids.push(self.last_id);
         }
-        Ok(ids)
+        Ok(())
     }
 
     /// Schedules a script line such as "crash S2" or "at 1.2s crash S2". A time in the line overrides `at`.
-    pub fn add_line(&mut self, at: Time, line: &str) -> Result<Vec<u32>, PlanError> {
+    pub fn add_line(&mut self, at: Time, line: &str) -> Result<(), PlanError> {
         let (time, act) = parse_line(line)?;
         self.add(time.unwrap_or(at), act)
     }
 
-    /// Moves an entry to another time.
-    pub fn reschedule(&mut self, id: u32, to: Time) -> Result<(), PlanError> {
-        if to.0 > Run::MAX_MICROS {
-            return Err(PlanError::TooLate(to));
-        }
-        let mut entry = self.remove(id)?;
-        entry.at = to;
-        self.insert(entry);
-        Ok(())
-    }
-
-    /// Removes and returns an entry.
-    pub fn remove(&mut self, id: u32) -> Result<PlanEntry, PlanError> {
-        let index =
-            self.entries.iter().position(|entry| entry.id == id).ok_or(PlanError::UnknownEntry(id))?;
-        let entry = self.entries.remove(index);
-        self.bytes -= entry.act.to_string().len();
-        Ok(entry)
-    }
-
-    /// Removes all entries. Their ids are not reused.
-    pub fn clear(&mut self) {
-        self.entries.clear();
-        self.bytes = 0;
+    /// Removes all but the first `len` entries. Their ids are not reused.
+    pub fn truncate(&mut self, len: usize) {
+        self.entries.truncate(len);
+        self.bytes = self.entries.iter().map(|entry| entry.act.to_string().len()).sum();
     }
 
     /// Loads a run's plan, along with the number of events before each performed entry. Checks that the
@@ -197,10 +158,10 @@ impl Plan {
         let (mut plan, mut performed) = (Plan::default(), vec![]);
         for (i, line) in run.plan.iter().enumerate() {
             let inconsistent = Err(PlanError::Inconsistent(i + 1));
-            let ids = plan.add_line(line.at, &line.act)?;
+            plan.add_line(line.at, &line.act)?;
             // Each line must produce exactly one entry, in time order.
-            if ids.len() != 1
-                || plan.entries.get(i).map(|entry| (entry.id, entry.at)) != Some((ids[0], line.at))
+            if plan.entries.len() != i + 1
+                || plan.entries.get(i).map(|entry| (entry.id, entry.at)) != Some((plan.last_id, line.at))
             {
                 return inconsistent;
             }

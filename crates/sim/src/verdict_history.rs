@@ -1,6 +1,17 @@
 //! Finds the event at which each property's verdict last changed.
 
-use crate::{AnyWorld, LastChange, Timeline};
+use crate::{AnyWorld, Timeline};
+
+/// The point at which a verdict last changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LastChange {
+    /// At the event with this number.
+    Event(u32),
+    /// The verdict has not changed since the start of the run.
+    Start,
+    /// Before the range of events that was searched.
+    Earlier,
+}
 
 fn verdicts(world: &dyn AnyWorld) -> Vec<bool> {
     world.verdicts().into_iter().map(|verdict| verdict.holds).collect()

@@ -151,9 +151,7 @@ fn replace_pending_plan(timeline: &mut Timeline, run: &Run) -> Result<(), Sessio
     if inherited.iter().map(|it| (it.at, &it.text)).eq(run.plan.iter().map(|it| (it.at, &it.act))) {
         return Ok(());
     }
-    for entry in inherited.iter().filter(|entry| entry.state == PlanState::Pending) {
-        plan.remove(entry.id)?;
-    }
+    plan.truncate(inherited.partition_point(|entry| entry.state != PlanState::Pending));
     for line in &run.plan {
         if line.performed_after.is_none_or(|after| after >= timeline.len()) {
             plan.add_line(line.at, &line.act)?;
@@ -217,13 +215,13 @@ mod tests {
     #[test]
     fn restores_every_branch_with_its_plan_and_name() {
         let (mut original, saved) = record(&[
-            |it| _ = it.plan_add_line(Time(100_000), "crash S2").unwrap(),
-            |it| _ = it.plan_add_line(Time(900_000_000), "restart S2").unwrap(),
+            |it| it.plan_add_line(Time(100_000), "crash S2").unwrap(),
+            |it| it.plan_add_line(Time(900_000_000), "restart S2").unwrap(),
             run,
             |it| it.seek(40),
             |it| _ = it.act(Action::Crash(NodeId(0))).unwrap(),
             run,
-            |it| _ = it.plan_add_line(Time(50_000), "crash S3").unwrap(),
+            |it| it.plan_add_line(Time(50_000), "crash S3").unwrap(),
             run,
             Timeline::fork,
             |it| _ = it.rename(1, "Without S1"),

@@ -130,19 +130,6 @@ fn hybrid_clocks_preserve_causality_but_physical_clocks_do_not() {
     assert!(violations > 20, "{violations}");
 }
 
-/// Log lines carry the node's clock reading at the time of the event, including any correction.
-#[test]
-fn log_timestamps_reflect_corrections() {
-    let script = golden::script::<ClockSynchronization>("step-back");
-    let mut timeline = golden::timeline::<ClockSynchronization>(&script);
-    script.run(&mut timeline).expect("the golden script should pass");
-    let log = timeline.merged_log(timeline.len(), u32::MAX);
-    let lines = log.lines.iter().filter(|line| line.node == C1);
-    let offsets: Vec<i64> = lines.map(|line| line.local_micros - line.at.0 as i64).collect();
-    // Lines sort by timestamp, so the three after the correction precede the two from the fast clock.
-    assert_eq!(offsets, [0, 0, 0, 2_000_000, 2_000_000]);
-}
-
 /// Slewing changes the clock rate and therefore the timers, so a machine that slows down polls later.
 #[test]
 fn slewing_reschedules_timers() {

@@ -4,7 +4,7 @@ use faultline_model::Time;
 
 use super::Timeline;
 use crate::plan::{PlanEntry, PlanLine};
-use crate::{Act, Action, Chaos, Event, Plan, PlanChange, PlanError, PlanState, PlanView, WorldView};
+use crate::{Act, Action, Chaos, Event, Plan, PlanError, PlanState, PlanView, WorldView};
 
 /// A branch's plan and the record of which entries have been performed.
 #[derive(Clone, Debug, Default)]
@@ -50,14 +50,12 @@ impl Timeline {
         let progress = &self.branches[self.current].progress;
         let view = |(i, entry): (usize, &PlanEntry)| {
             let events_before = progress.performed.get(i).copied();
-            let text = entry.act.to_string();
             let was_skipped =
                 |events_before: u32| matches!(self.action_at(events_before + 1), Some(Action::Skip(_)));
             PlanView {
                 id: entry.id,
                 at: entry.at,
-                verb: text.split(' ').next().unwrap_or_default().to_owned(),
-                text,
+                text: entry.act.to_string(),
                 state: match events_before {
                     None => PlanState::Pending,
                     Some(events_before) if was_skipped(events_before) => PlanState::Skipped,
@@ -74,14 +72,15 @@ impl Timeline {
     /// If the change affects recorded history, because it alters a performed entry or adds one in the past,
     /// the timeline branches just before the first affected event and moves the cursor back if necessary.
     ///
-    /// To undo the change, either [`Timeline::switch`] to [`PlanChange::previous_branch`] or restore
-    /// [`PlanChange::previous_plan`]. A change that would affect forgotten events is ignored.
-    pub fn set_plan(&mut self, plan: Plan) -> PlanChange {
-        let plan = if self.changes_forgotten(&plan) { self.plan().clone() } else { plan };
+    /// A change that would affect forgotten events is ignored.
+    pub fn set_plan(&mut self, plan: Plan) {
+        if self.changes_forgotten(&plan) {
+            return;
+        }
         let progress = &self.branches[self.current].progress;
-        let previous_plan = progress.plan.clone();
-        let is_unchanged = |entry: &&PlanEntry| previous_plan.entries().contains(entry);
-        let removed = previous_plan
+        let is_unchanged = |entry: &&PlanEntry| progress.plan.entries().contains(entry);
+        let removed = progress
+            .plan
             .entries()
             .iter()
             .zip(&progress.performed)
@@ -89,12 +88,10 @@ impl Timeline {
             .map(|(_, &events_before)| events_before);
         let events_until = |at: Time| self.events().position_at(at);
         let changed: Vec<&PlanEntry> = plan.entries().iter().filter(|entry| !is_unchanged(entry)).collect();
-        let entries = changed.iter().map(|entry| entry.id).collect();
         let base =
             removed.chain(changed.iter().map(|entry| events_until(entry.at))).min().unwrap_or(u32::MAX);
-        let mut previous_branch = None;
-        if base < self.len() {
-            previous_branch = Some(self.current);
+        let changes_history = base < self.len();
+        if changes_history {
             if self.cursor() > base {
                 self.seek(base);
             }
@@ -109,64 +106,38 @@ impl Timeline {
             self.seek(events);
         }
         // A new branch also starts at the time of its last event.
-        if previous_branch.is_some() && at_end && self.world.now() > self.time_of(events) {
+        if changes_history && at_end && self.world.now() > self.time_of(events) {
             self.seek(events);
         }
-        PlanChange { previous_plan, previous_branch, entries }
     }
 
     /// Schedules a script line, such as "crash S2", at the given time.
-    pub fn plan_add_line(&mut self, at: Time, line: &str) -> Result<PlanChange, PlanError> {
-        self.edit_plan(|plan| plan.add_line(at, line).map(drop))
+    pub fn plan_add_line(&mut self, at: Time, line: &str) -> Result<(), PlanError> {
+        self.edit_plan(|plan| plan.add_line(at, line))
     }
 
     /// Schedules an action at the given time.
     ///
     /// An [`Act`] refers to nodes, messages and timers symbolically, as scripts do. It is resolved to an
     /// [`Action`], which uses ids, when the entry is performed.
-    pub fn plan_add(&mut self, at: Time, act: Act) -> Result<PlanChange, PlanError> {
-        self.edit_plan(|plan| plan.add(at, act).map(drop))
-    }
-
-    /// Moves an entry to another time.
-    pub fn plan_move(&mut self, id: u32, to: Time) -> Result<PlanChange, PlanError> {
-        self.edit_plan(|plan| plan.reschedule(id, to))
-    }
-
-    /// Removes an entry from the plan.
-    pub fn plan_remove(&mut self, id: u32) -> Result<PlanChange, PlanError> {
-        self.edit_plan(|plan| plan.remove(id).map(drop))
-    }
-
-    /// Removes every entry that has not been performed before the cursor.
-    pub fn plan_clear(&mut self) -> PlanChange {
-        let progress = &self.branches[self.current].progress;
-        let cursor = self.cursor();
-        let performed = progress.performed.partition_point(|&events_before| events_before < cursor);
-        let ids: Vec<u32> = progress.plan.entries()[performed..].iter().map(|entry| entry.id).collect();
-        let mut plan = progress.plan.clone();
-        for id in ids {
-            plan.remove(id).expect("the id came from this plan");
-        }
-        self.set_plan(plan)
+    pub fn plan_add(&mut self, at: Time, act: Act) -> Result<(), PlanError> {
+        self.edit_plan(|plan| plan.add(at, act))
     }
 
     /// Adds randomly generated faults to the plan. The result depends only on `chaos` and the topology.
-    pub fn plan_chaos(&mut self, chaos: &Chaos) -> Result<PlanChange, PlanError> {
+    pub fn plan_chaos(&mut self, chaos: &Chaos) -> Result<(), PlanError> {
         let faults = chaos.faults(self.world());
-        self.edit_plan(|plan| faults.into_iter().try_for_each(|(at, act)| plan.add(at, act).map(drop)))
+        self.edit_plan(|plan| faults.into_iter().try_for_each(|(at, act)| plan.add(at, act)))
     }
 
-    fn edit_plan(
-        &mut self,
-        edit: impl FnOnce(&mut Plan) -> Result<(), PlanError>,
-    ) -> Result<PlanChange, PlanError> {
+    fn edit_plan(&mut self, edit: impl FnOnce(&mut Plan) -> Result<(), PlanError>) -> Result<(), PlanError> {
         let mut plan = self.plan().clone();
         edit(&mut plan)?;
         if self.changes_forgotten(&plan) {
             return Err(PlanError::Forgotten(self.start_time()));
         }
-        Ok(self.set_plan(plan))
+        self.set_plan(plan);
+        Ok(())
     }
 
     /// Returns `true` if `plan` differs from the current one during the time that has been forgotten.

@@ -1,9 +1,8 @@
 //! Tests that a timeline that forgets its oldest events, or is copied, still describes the same run.
 
-use faultline_model::{Duration, MsgId, NodeId};
+use faultline_model::Duration;
 use faultline_sim::{
-    Action, Causality, PlanError, Replayer, Timeline, TraceRoot, cause_chain, effects, export, lifecycle,
-    perform, trace, verdict_changes,
+    Action, Causality, PlanError, Replayer, Timeline, cause_chain, effects, export, perform, verdict_changes,
 };
 use proptest::prelude::*;
 
@@ -98,11 +97,6 @@ proptest! {
         prop_assert_eq!(causality.past(event), past);
         prop_assert!(cause_chain(events, event).iter().rev().skip(1).all(|cause| cause.event > start));
         prop_assert!(effects(events, event, 10).iter().all(|&effect| effect > start));
-        prop_assert!(lifecycle(events, MsgId(event)).is_none_or(|it| it.steps[0] > start));
-        prop_assert!(run.merged_log(event, 100).lines.iter().all(|line| line.event > start));
-        let spans = trace(events, &[], TraceRoot { event, response_event: Some(event + 20) }, 100);
-        prop_assert_eq!(spans.is_empty(), events.get(event).is_none());
-        prop_assert!(!run.origins(NodeId(0), event).is_empty());
         prop_assert!(verdict_changes(&run, event, 100).is_empty());
     }
 

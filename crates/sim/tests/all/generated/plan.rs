@@ -11,6 +11,12 @@ fn ms(milliseconds: u64) -> Time {
     Time(milliseconds * 1_000)
 }
 
+fn crash_at(at: Time) -> Plan {
+    let mut plan = Plan::default();
+    plan.add_line(at, "crash S2").unwrap();
+    plan
+}
+
 fn states(timeline: &Timeline) -> Vec<(String, PlanState)> {
     timeline.plan_views().into_iter().map(|view| (view.text, view.state)).collect()
 }
@@ -73,24 +79,24 @@ fn bidirectional_act_adds_two_entries() {
 }
 
 #[test]
-fn moving_pending_entry_does_not_branch() {
+fn replacing_pending_entry_does_not_branch() {
     let mut run = timeline(1);
-    let id = run.plan_add_line(ms(500), "crash S2").unwrap().entries[0];
+    run.plan_add_line(ms(500), "crash S2").unwrap();
     run.run_to(ms(100), 10_000);
-    let moved = run.plan_move(id, ms(200)).unwrap();
-    assert_eq!((moved.previous_branch, run.branches().len()), (None, 1));
+    run.set_plan(crash_at(ms(200)));
+    assert_eq!(run.branches().len(), 1);
     run.run_to(ms(300), 10_000);
     assert_eq!(run.interventions()[0].at, ms(200));
 }
 
 #[test]
-fn moving_completed_entry_rewinds_and_branches() {
+fn replacing_completed_entry_rewinds_and_branches() {
     let mut run = timeline(1);
-    let id = run.plan_add_line(ms(100), "crash S2").unwrap().entries[0];
+    run.plan_add_line(ms(100), "crash S2").unwrap();
     run.run_to(ms(400), 10_000);
     let old = run.digest();
-    let moved = run.plan_move(id, ms(250)).unwrap();
-    assert_eq!(moved.previous_branch, Some(0));
+    run.set_plan(crash_at(ms(250)));
+    assert_eq!(run.branches().len(), 2);
     assert!(run.world().now() <= ms(100) && run.cursor() == run.len());
     assert_eq!(states(&run)[0].1, PlanState::Pending);
     run.run_to(ms(400), 10_000);
@@ -108,29 +114,12 @@ fn planning_within_recorded_events_truncates_them() {
     run.run_to(ms(400), 10_000);
     run.seek(5);
     let before = observable_state(run.world());
-    let added = run.plan_add_line(ms(200), "pause S1").unwrap();
-    assert_eq!(added.previous_branch, Some(0));
+    run.plan_add_line(ms(200), "pause S1").unwrap();
+    assert_eq!(run.branches().len(), 2);
     assert_eq!(observable_state(run.world()), before, "the cursor must not move");
     assert!(run.len() > 5 && run.events().last().unwrap().at <= ms(200));
     run.run_to(ms(400), 10_000);
     assert_eq!(run.interventions()[0].at, ms(200));
-}
-
-#[test]
-fn restoring_previous_plan_undoes_edit() {
-    let mut run = timeline(1);
-    run.plan_add_line(ms(100), "crash S2").unwrap();
-    run.plan_add_line(ms(300), "restart S2").unwrap();
-    let cleared = run.plan_clear();
-    assert!(run.plan().is_empty());
-    run.set_plan(cleared.previous_plan);
-    assert_eq!(run.plan_views().len(), 2);
-    run.run_to(ms(200), 10_000);
-    let removed = run.plan_remove(run.plan_views()[0].id).unwrap();
-    assert_eq!(removed.previous_branch, Some(0));
-    run.set_plan(removed.previous_plan);
-    run.run_to(ms(200), 10_000);
-    assert_eq!(states(&run)[0].1, PlanState::Done);
 }
 
 #[test]
@@ -175,7 +164,6 @@ fn plan_command_schedules_and_reports_errors() {
     assert!(matches!(add_error("crsh S1"), PlanError::Parse(_)));
     assert!(matches!(add_error("crash S1\ncrash S2"), PlanError::NotAnAction(_)));
     assert!(matches!(add_error("at 999999999999s crash S1"), PlanError::Parse(_)));
-    assert!(matches!(run.plan_move(77, ms(1)), Err(PlanError::UnknownEntry(77))));
     let mut full = Plan::default();
     for _ in 0..Plan::MAX_ENTRIES {
         full.add_line(ms(1), "crash S1").unwrap();
@@ -296,14 +284,14 @@ proptest! {
         changes in prop::collection::vec((0u8..6, any_line(), 0u32..6, 0u64..200), 1..12),
     ) {
         let mut run = timeline(seed);
-        for (variant, (at, line), id, advance_ms) in changes {
+        for (variant, (at, line), position, advance_ms) in changes {
             let now = run.world().now();
             run.run_to(Time(now.0 + advance_ms * 1_000), 10_000);
             match variant {
                 0 | 1 => drop(run.plan_add_line(ms(at), &line)),
-                2 => drop(run.plan_move(id, ms(at))),
-                3 => drop(run.plan_remove(id)),
-                4 => run.seek(id * 7),
+                2 => run.set_plan(crash_at(ms(at))),
+                3 => run.set_plan(Plan::default()),
+                4 => run.seek(position * 7),
                 _ => drop(run.act(Action::Pause(NodeId(0)))),
             }
             let pending = run.plan_views().into_iter().find(|view| view.state == PlanState::Pending);
