@@ -61,9 +61,9 @@ fn row(span: SpanBar, index: usize, tab_stop: RwSignal<usize>, selected: RwSigna
             role="treeitem" class="span" class:failed=has_failed data-hue=hue_attr(hue) aria-level=depth + 1
             aria-selected=move || (selected.get() == Some(index)).to_string()
             tabindex=move || if tab_stop.get() == index { "0" } else { "-1" }
-            on:click=select
+            style:--depth=depth.min(MAX_INDENT).to_string() on:click=select
         >
-            <span class="span-title" style:padding-left=format!("{}px", depth.min(MAX_INDENT) * 12)>{name}</span>
+            <span class="span-title">{name}</span>
             <span class="span-track">{bar("span-bar", extent)}{queued.map(|extent| bar("span-queued", extent))}</span>
             <span class="span-duration">{duration}</span>
             <span class="span-source">{source}</span>
