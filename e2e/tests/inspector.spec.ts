@@ -30,6 +30,7 @@ test('a causal chain can be followed by keyboard to the client request', async (
   await expectAccessible(page, 'an explanation', '.pane-inspector');
   const causes = panel.getByRole('list', { name: 'Causes' }).getByRole('button');
   expect(await causes.count()).toBeGreaterThan(2);
+  expect((await causes.last().boundingBox())!.x, 'the causes form a column').toBe((await causes.first().boundingBox())!.x);
 
   // Follow the causes one at a time. The chain includes the client's timer if it had to retry.
   await causes.first().focus();

@@ -81,11 +81,12 @@ test('panes that lag under heavy traffic catch up on pause', async ({ page, play
   const system = '{clients: {users: {rate: 1000, arrivals: even, calls: [{to: web}]}}, services: {web: {instances: 12}}}';
   await player.call('load', { protocol: 'service', params: { system, latency: 'constant 1s' } });
   await player.act({ script: 'run 1s' });
+  const events = await player.inspect('Events');
   const before = await player.view();
   await player.call('play');
   await expect.poll(async () => (await player.view()).event).toBeGreaterThan(before.event);
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
-  const { flights } = await player.view();
+  const { event, flights } = await player.view();
   expect(flights.length).toBeGreaterThan(before.flights.length);
-  await expect(player.inspector.getByRole('tab', { name: 'Messages' })).toContainText(String(flights.length));
+  await expect(events.locator('[aria-current=true]')).toHaveAttribute('data-row', String(event));
 });

@@ -74,7 +74,7 @@ test('long state is a tree whose groups open and close', async ({ page, player }
   await page.goto('sandbox/zookeeper/?at=0');
   await player.ready();
   await button(page, 'Details').click();
-  await page.getByRole('group', { name: 'Node', exact: true }).getByRole('button', { name: 'S1' }).click();
+  await page.getByRole('group', { name: 'Node', exact: true }).getByRole('button', { name: 'ZooKeeper' }).click();
   await expect(page.getByRole('rowheader', { name: 'stable', exact: true })).toBeVisible();
   await button(page, 'peer').press('Enter');
   await expect(button(page, 'peer')).toHaveAttribute('aria-expanded', 'false');

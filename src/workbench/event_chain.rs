@@ -36,7 +36,7 @@ pub fn list(label: &'static str, class: &'static str, items: Vec<ChainItem>, on_
         return ().into_view();
     }
     let rows = items.into_iter().map(|item| render_item(item, on_select)).collect_view();
-    view! { <h3>{label}</h3><ol class=format!("steps {class}") aria-label=label>{rows}</ol> }
+    view! { <h3>{label}</h3><ol class=format!("event-chain {class}") aria-label=label>{rows}</ol> }
 }
 
 fn render_item(item: ChainItem, on_select: fn()) -> View {

@@ -272,7 +272,7 @@ impl Evidence {
             }
         };
         let items = violation.steps.into_iter().map(item).collect_view();
-        view! { <ol class="steps evidence" aria-label=name>{items}</ol> }
+        view! { <ol class="event-chain evidence" aria-label=name>{items}</ol> }
     }
 
     /// Renders the selected violation, which stays visible until dismissed.

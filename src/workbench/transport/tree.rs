@@ -131,8 +131,7 @@ fn tools(branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
         selection.compare(None);
         panes.lower_tab.set(LowerTab::Compare);
         request_animation_frame(|| {
-            // The Compare tab's button.
-            focus_on("#lower-3");
+            focus_on(".lower-tabs [aria-selected=true]");
         });
     };
     let form = move |branch: BranchView| {
