@@ -386,9 +386,6 @@ pub struct NodeSummary {
     /// Lines to other nodes.
     #[serde(rename = "ties")]
     pub edges: Vec<Edge>,
-    /// The node's position on a ring, measured from the top in units of 2⁻³² of a full turn.
-    #[serde(rename = "turn")]
-    pub ring_position: Option<u32>,
     /// The nodes that this node suspects of having failed.
     pub suspects: Vec<NodeId>,
 }
@@ -459,12 +456,6 @@ impl NodeSummary {
     pub fn edge(mut self, label: &'static str, to: impl Into<Option<NodeId>>) -> NodeSummary {
         self.edges.extend(to.into().map(|to| Edge { to, label }));
         self
-    }
-
-    /// Sets the node's position on a ring, in units of 2⁻³² of a full turn from the top.
-    #[must_use]
-    pub fn ring_position(self, position: u32) -> NodeSummary {
-        NodeSummary { ring_position: Some(position), ..self }
     }
 
     /// Sets the nodes that this node suspects of having failed.

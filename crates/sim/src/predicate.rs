@@ -13,7 +13,6 @@
 //!   - in-flight: { from: S1, to: S3, kind: RequestVote }
 //!   - { quiet: true }
 //!   - { before: 2s }                                      # or after
-//!   - within: { events: 40, faults: 2 }
 //!   - then: [ { role: leader }, { role: leader, count: 0 } ]
 //! ```
 //!
@@ -93,13 +92,6 @@ pub enum Predicate {
     Before(Time),
     /// The current time is at or after the given time.
     After(Time),
-    /// The run is within a budget.
-    Within {
-        /// The maximum number of events.
-        events: Option<u32>,
-        /// The maximum number of faults.
-        faults: Option<u32>,
-    },
     /// All of the predicates hold.
     All(Vec<Predicate>),
     /// At least one of the predicates holds.

@@ -139,9 +139,6 @@ pub struct NodeView {
     /// Edges to other nodes, such as the node's successor.
     #[serde(rename = "ties")]
     pub edges: Vec<EdgeView>,
-    /// The node's position on a ring, in units of 1/2³² of a turn from the top.
-    #[serde(rename = "turn")]
-    pub ring_position: Option<u32>,
     /// The names of the nodes that this node suspects have failed.
     pub suspects: Vec<String>,
     /// Examples of the operations that the node accepts, such as "write x=1".

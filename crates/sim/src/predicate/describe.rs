@@ -40,7 +40,6 @@ impl Predicate {
             Predicate::Quiet => "nothing is in flight or pending".to_owned(),
             Predicate::Before(time) => format!("the time is before {time}"),
             Predicate::After(time) => format!("the time is {time} or later"),
-            Predicate::Within { events, faults } => describe_budget(*events, *faults),
             Predicate::All(parts) => join_clauses(parts, cast, "and"),
             Predicate::Any(parts) => format!("either {}", join_clauses(parts, cast, "or")),
             Predicate::Not(part) => match part.as_ref() {
@@ -100,10 +99,6 @@ impl Predicate {
                 }
             },
             Predicate::Before(_) | Predicate::After(_) => format!("the time is {}", moment.world().now()),
-            Predicate::Within { .. } => {
-                let counts = moment.counts();
-                format!("{} events and {} faults so far", counts.events, counts.faults())
-            }
             Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) | Predicate::Then(_) => String::new(),
         }
     }
@@ -211,16 +206,6 @@ fn describe_in_flight(cast: &Cast, from: Option<&str>, to: Option<&str>, kind: O
     let from = from.map_or(String::new(), |from| format!(" from {}", canonical_name(cast, from)));
     let to = to.map_or(String::new(), |to| format!(" to {}", canonical_name(cast, to)));
     format!("{article} {kind}{from}{to} is in flight")
-}
-
-fn describe_budget(events: Option<u32>, faults: Option<u32>) -> String {
-    let events = events.map(|max| format!("{max} {}", pluralize(max, "event", "events")));
-    let faults = faults.map(|max| format!("{max} {}", pluralize(max, "fault", "faults")));
-    match (events, faults) {
-        (Some(events), Some(faults)) => format!("the run uses at most {events} and {faults}"),
-        (Some(limit), None) | (None, Some(limit)) => format!("the run uses at most {limit}"),
-        (None, None) => "the run has no budget limit".to_owned(),
-    }
 }
 
 fn join_clauses(parts: &[Predicate], cast: &Cast, conjunction: &str) -> String {

@@ -4,7 +4,7 @@ use super::Predicate;
 use crate::VERBS;
 
 /// The keys that select the kind of a predicate.
-pub(super) const KIND_KEYS: [&str; 16] = [
+pub(super) const KIND_KEYS: [&str; 15] = [
     "role",
     "field",
     "observe",
@@ -16,7 +16,6 @@ pub(super) const KIND_KEYS: [&str; 16] = [
     "quiet",
     "before",
     "after",
-    "within",
     "all",
     "any",
     "not",

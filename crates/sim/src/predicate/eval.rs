@@ -297,10 +297,6 @@ impl Predicate {
             Predicate::Quiet => moment.pending_counts() == (0, 0, 0),
             Predicate::Before(time) => moment.world.now() < *time,
             Predicate::After(time) => moment.world.now() >= *time,
-            Predicate::Within { events, faults } => {
-                events.is_none_or(|max| moment.counts.events <= max)
-                    && faults.is_none_or(|max| moment.counts.faults() <= max)
-            }
             Predicate::All(parts) => {
                 with_sequence_indices(parts, first).all(|(part, n)| part.is_met_from(moment, progress, n))
             }

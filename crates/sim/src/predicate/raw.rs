@@ -49,9 +49,6 @@ pub(super) struct RawPredicate {
     /// Requires the time to be at or after this value.
     #[serde(skip_serializing_if = "Option::is_none")]
     after: Option<String>,
-    /// Requires the run to stay within this budget.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    within: Option<RawBudget>,
     /// Requires all of these goals.
     #[serde(skip_serializing_if = "Option::is_none")]
     all: Option<Vec<Predicate>>,
@@ -145,16 +142,6 @@ struct RawInFlight {
     kind: Option<String>,
 }
 
-/// A budget of events and faults.
-#[derive(Clone, Default, Serialize, Deserialize, schemars::JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-struct RawBudget {
-    #[serde(skip_serializing_if = "Option::is_none")]
-    events: Option<u32>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    faults: Option<u32>,
-}
-
 impl TryFrom<RawPredicate> for Predicate {
     type Error = PredicateError;
 
@@ -193,7 +180,6 @@ impl RawPredicate {
             self.quiet.is_some(),
             self.before.is_some(),
             self.after.is_some(),
-            self.within.is_some(),
             self.all.is_some(),
             self.any.is_some(),
             self.not.is_some(),
@@ -261,11 +247,6 @@ impl RawPredicate {
                     to: message.to,
                     kind: message.kind,
                 })
-            })
-            .or_else(|| {
-                self.within
-                    .take()
-                    .map(|budget| Predicate::Within { events: budget.events, faults: budget.faults })
             })
             .or_else(|| self.not.take().map(Predicate::Not))
             .or_else(|| match self.quiet.take()? {

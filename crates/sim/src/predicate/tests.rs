@@ -23,7 +23,6 @@ fn every_kind_round_trips() {
         r#"{"quiet":true}"#,
         r#"{"before":"2s"}"#,
         r#"{"after":"150ms"}"#,
-        r#"{"within":{"events":40,"faults":2}}"#,
         r#"{"all":[{"quiet":true},{"any":[{"role":"leader"},{"not":{"role":"candidate"}}]}]}"#,
         r#"{"then":[{"role":"leader"},{"role":"leader","count":0}]}"#,
     ] {
@@ -96,7 +95,6 @@ fn describes_predicates_as_sentences() {
         (r#"{"in-flight":{}}"#, "A message is in flight"),
         (r#"{"quiet":true}"#, "Nothing is in flight or pending"),
         (r#"{"before":"2s"}"#, "The time is before 2s"),
-        (r#"{"within":{"events":1,"faults":2}}"#, "The run uses at most 1 event and 2 faults"),
         (
             r#"{"all":[{"violated":"x"},{"any":[{"quiet":true},{"after":"1s"}]},{"holds":"y"}]}"#,
             "Property x is violated, (either nothing is in flight or pending or the time is 1s or later), \
@@ -112,7 +110,7 @@ fn describes_predicates_as_sentences() {
 fn schema_lists_predicate_keys() {
     let schema = serde_json::to_value(schemars::schema_for!(Predicate)).unwrap();
     let keys: Vec<&String> = schema["properties"].as_object().unwrap().keys().collect();
-    for key in ["role", "field", "in-flight", "within", "then", "at-least"] {
+    for key in ["role", "field", "in-flight", "then", "at-least"] {
         assert!(keys.iter().any(|name| *name == key), "{key}: {schema:#}");
     }
     assert_eq!(schema["additionalProperties"], serde_json::json!(false));

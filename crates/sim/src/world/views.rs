@@ -244,7 +244,6 @@ impl System {
                 .iter()
                 .map(|edge| EdgeView { to: name(edge.to), label: edge.label })
                 .collect(),
-            ring_position: summary.ring_position,
             suspects: summary.suspects.into_iter().map(name).collect(),
             operations: match other.filter(|other| other.cast_role == cast.role(node)) {
                 Some(other) => other.operations.clone(),

@@ -62,8 +62,6 @@ fn evaluates_stateless_predicates() {
         (r#"{"quiet": false}"#, &["run 11ms"], &["run 12ms"]),
         (r#"{"before": "12ms"}"#, &["run 11ms"], &["run 12ms"]),
         (r#"{"after": "12ms"}"#, &["run 12ms"], &["run 11ms"]),
-        (r#"{"within": {"events": 2}}"#, &["run 2 events"], &["run 3 events"]),
-        (r#"{"within": {"faults": 1}}"#, &["crash A"], &["crash A", "crash B"]),
         (r#"{"all": [{"role": "lit"}, {"quiet": true}]}"#, &["run 12ms"], &["run 11ms"]),
         (
             r#"{"any": [{"role": "lit"}, {"quiet": true}]}"#,
@@ -142,8 +140,7 @@ fn evaluation_describes_each_operand() {
             {"field": {"node": "a", "path": "log.1", "is": 3}},
             {"not": {"quiet": true}},
             {"then": [{"role": "lit"}, {"role": "lit", "count": 2}]},
-            {"fault": "crash", "at-most": 1},
-            {"within": {"events": 3}}
+            {"fault": "crash", "at-most": 1}
         ]}"#,
     );
     let mut run = lamps();
@@ -169,7 +166,6 @@ fn evaluation_describes_each_operand() {
             part("Something is in flight or pending", false, ""),
             part("First at least one node is lit, then exactly 2 nodes have the role lit", false, ""),
             part("At most 1 “crash” fault is injected", true, "used 0 times"),
-            part("The run uses at most 3 events", true, "2 events and 0 faults so far"),
         ]
     );
     let sequence = &evaluation.parts[3].parts;

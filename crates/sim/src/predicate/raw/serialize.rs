@@ -1,6 +1,6 @@
 //! Conversion of predicates to their serialized form.
 
-use super::{RawBudget, RawField, RawInFlight, RawOperation, RawPredicate, Scalar};
+use super::{RawField, RawInFlight, RawOperation, RawPredicate, Scalar};
 use crate::{CompareOp, CountRange, Predicate};
 
 impl From<Predicate> for RawPredicate {
@@ -30,9 +30,6 @@ impl From<Predicate> for RawPredicate {
             Predicate::Quiet => raw.quiet = Some(true),
             Predicate::Before(time) => raw.before = Some(time.to_string()),
             Predicate::After(time) => raw.after = Some(time.to_string()),
-            Predicate::Within { events, faults } => {
-                raw.within = Some(RawBudget { events, faults });
-            }
             Predicate::All(parts) => raw.all = Some(parts),
             Predicate::Any(parts) => raw.any = Some(parts),
             Predicate::Not(part) => raw.not = Some(part),
