@@ -242,7 +242,8 @@ macro_rules! verbs {
         /// The verbs of all actions, as spelled in lesson goals.
         pub const VERBS: &[&str] = &[$($verb),+];
 
-        /// An intervention that a lesson can offer. Each implies its inverse, such as heal or resume.
+        /// A kind of fault or other intervention, without its target. A lesson's palette and [`crate::Chaos`] select
+        /// from these. Each implies its inverse, such as heal or resume.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema)]
         #[serde(rename_all = "kebab-case")]
         pub enum Verb {
@@ -252,6 +253,13 @@ macro_rules! verbs {
         impl Verb {
             /// All interventions that lessons can offer.
             pub const ALL: &[Verb] = &[$($(Verb::$variant,)?)+];
+
+            /// Returns the verb's script keyword.
+            pub fn keyword(self) -> &'static str {
+                match self {
+                    $($(Verb::$variant => $verb,)?)+
+                }
+            }
 
             /// Returns the verb of `action`, or `None` if lessons cannot offer it.
             pub fn from_action(action: &Action) -> Option<Verb> {

@@ -9,26 +9,7 @@ mod text;
 
 use faultline_model::{Duration, Time};
 
-use crate::Run;
-
-/// A kind of fault that [`Chaos`] injects and later repairs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum FaultKind {
-    /// Crashes a server, then restarts it with its disk.
-    Crash,
-    /// Pauses a server, then resumes it.
-    Pause,
-    /// Partitions the network into two groups, then heals it.
-    Partition,
-    /// Cuts one direction of a link, then heals it.
-    Cut,
-    /// Temporarily sets the latency of one direction of a link to between 100 ms and 1 s.
-    Delay,
-    /// Temporarily makes a server two to ten times slower.
-    Slow,
-    /// Temporarily offsets a server's clock by up to ten seconds.
-    Skew,
-}
+use crate::{Run, Verb};
 
 /// The configuration of a random fault schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -37,8 +18,8 @@ pub struct Chaos {
     pub seed: u64,
     /// The mean rate, in thousandths of a fault per minute.
     pub rate: u32,
-    /// The kinds of fault to inject, each equally likely.
-    pub kinds: Vec<FaultKind>,
+    /// The kinds of fault to inject, from [`Chaos::KINDS`], each equally likely.
+    pub kinds: Vec<Verb>,
     /// The maximum number of servers that are crashed or paused at once.
     pub max_down: u16,
     /// The maximum duration of a fault.
@@ -49,25 +30,13 @@ pub struct Chaos {
     pub until: Time,
 }
 
-impl FaultKind {
-    /// All kinds with their script keywords, in display order.
-    pub const ALL: [(FaultKind, &'static str); 7] = [
-        (FaultKind::Crash, "crash"),
-        (FaultKind::Pause, "pause"),
-        (FaultKind::Partition, "partition"),
-        (FaultKind::Cut, "cut"),
-        (FaultKind::Delay, "delay"),
-        (FaultKind::Slow, "slow"),
-        (FaultKind::Skew, "skew"),
-    ];
-
-    /// Returns the kind's script keyword.
-    pub fn keyword(self) -> &'static str {
-        FaultKind::ALL.iter().find(|(kind, _)| *kind == self).map_or("", |(_, keyword)| keyword)
-    }
-}
-
 impl Chaos {
+    /// The kinds of fault that can be injected.
+    ///
+    /// A delay sets the latency of one direction of a link to between 100 ms and 1 s. A slow server is two to ten
+    /// times slower, and a skewed clock is off by up to ten seconds.
+    pub const KINDS: [Verb; 7] =
+        [Verb::Crash, Verb::Pause, Verb::Partition, Verb::Cut, Verb::Delay, Verb::Slow, Verb::Skew];
     /// The maximum rate, in thousandths of a fault per minute.
     pub const MAX_RATE: u32 = 6_000_000;
     /// The upper limit for `max_duration`.
@@ -83,7 +52,7 @@ impl Chaos {
         Chaos {
             seed,
             rate: 10_000,
-            kinds: vec![FaultKind::Crash, FaultKind::Pause, FaultKind::Partition],
+            kinds: vec![Verb::Crash, Verb::Pause, Verb::Partition],
             max_down: 1,
             max_duration: Duration::secs(5),
             from,
@@ -99,6 +68,9 @@ impl Chaos {
         }
         if self.kinds.is_empty() {
             return Err("has no fault kinds".to_owned());
+        }
+        if let Some(kind) = self.kinds.iter().find(|kind| !Self::KINDS.contains(kind)) {
+            return Err(format!("can't inject `{}`", kind.keyword()));
         }
         if self.max_duration == Duration::ZERO || self.max_duration > Self::MAX_DURATION {
             return Err(format!("needs a fault duration above zero and at most {}", Self::MAX_DURATION));

@@ -53,7 +53,7 @@ pub use action::{Act, Action, ActionError, Disk, VERBS, Verb};
 pub use action_counts::ActionCounts;
 pub use causality::Causality;
 pub use causes::{Cause, CauseKind, cause, cause_chain, effects};
-pub use chaos::{Chaos, FaultKind};
+pub use chaos::Chaos;
 pub use compare::{Comparison, common_prefix_len};
 pub use event::{Event, EventKind, Loss};
 pub use events::Events;

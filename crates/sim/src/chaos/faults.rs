@@ -2,8 +2,8 @@
 
 use faultline_model::{CLIENT, Cast, Duration, Latency, NodeId, Purpose, Rng, SortedMap, Time, sort_by_key};
 
-use super::{Chaos, FaultKind};
-use crate::{Act, AnyWorld, Disk};
+use super::Chaos;
+use crate::{Act, AnyWorld, Disk, Verb};
 
 const GAP: Purpose = Purpose::new("chaos gap");
 const KIND: Purpose = Purpose::new("chaos kind");
@@ -102,7 +102,7 @@ impl Chaos {
                 .collect()
         };
         Some(match kind {
-            FaultKind::Crash | FaultKind::Pause => {
+            Verb::Crash | Verb::Pause => {
                 // A fault that ends at this exact microsecond still counts as active.
                 let down = active.down.values().filter(|&&end| end >= at).count();
                 if down >= usize::from(self.max_down) {
@@ -110,25 +110,24 @@ impl Chaos {
                 }
                 let node = pick(&mut target_rng, &unaffected(&active.down))?;
                 active.down.insert(node, end);
-                if kind == FaultKind::Crash {
+                if kind == Verb::Crash {
                     (Act::Crash(name(node)), Act::Restart(name(node), Disk::Kept))
                 } else {
                     (Act::Pause(name(node)), Act::Resume(name(node)))
                 }
             }
-            FaultKind::Partition if active.partition_end < at || active.partition_end == Time::ZERO => {
+            Verb::Partition if active.partition_end < at || active.partition_end == Time::ZERO => {
                 let groups = topology.random_partition(&mut target_rng)?;
                 active.partition_end = end;
                 (Act::Partition(groups), Act::HealAll)
             }
-            FaultKind::Cut if active.partition_end < at || active.partition_end == Time::ZERO => {
+            Verb::Cut if active.partition_end < at || active.partition_end == Time::ZERO => {
                 let (from, to) = pick(&mut target_rng, &topology.links)?;
                 active.partition_end = end;
                 let (from, to) = (name(from), name(to));
                 (Act::Cut(from.clone(), to.clone().into()), Act::Heal(from, to.into()))
             }
-            FaultKind::Partition | FaultKind::Cut => return None,
-            FaultKind::Delay => {
+            Verb::Delay => {
                 let is_unaffected =
                     |link: &&(NodeId, NodeId)| active.slow_links.get(link).is_none_or(|&end| end < at);
                 let candidates: Vec<_> = topology.links.iter().filter(is_unaffected).copied().collect();
@@ -138,17 +137,19 @@ impl Chaos {
                 let set_latency = |latency| Act::Latency(name(from), name(to).into(), latency);
                 (set_latency(Some(latency)), set_latency(None))
             }
-            FaultKind::Slow => {
+            Verb::Slow => {
                 let node = pick(&mut target_rng, &unaffected(&active.slow))?;
                 active.slow.insert(node, end);
                 (Act::Slow(name(node), magnitude_rng.between(200, 1_000) as u32), Act::Slow(name(node), 100))
             }
-            FaultKind::Skew => {
+            Verb::Skew => {
                 let node = pick(&mut target_rng, &unaffected(&active.skewed))?;
                 active.skewed.insert(node, end);
                 let micros = magnitude_rng.between(0, 20_000_000) as i64 - 10_000_000;
                 (Act::Skew(name(node), micros), Act::Skew(name(node), 0))
             }
+            // The network is already partitioned or cut.
+            _ => return None,
         })
     }
 }

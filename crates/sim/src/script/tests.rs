@@ -2,7 +2,7 @@ use faultline_model::{Bandwidth, Duration, Latency, MixtureComponent, Probabilit
 use proptest::prelude::*;
 
 use super::*;
-use crate::{Correction, Disk, FaultKind, Pace, Workload};
+use crate::{Correction, Disk, Pace, Workload};
 
 fn name() -> impl Strategy<Value = String> {
     "[A-Za-z][A-Za-z0-9_]{0,6}(-[a-z0-9]{1,4})?"
@@ -113,7 +113,7 @@ prop_compose! {
     fn chaos()(
         seed in any::<u64>(),
         rate in 0u32..=6_000_000,
-        kinds in prop::sample::subsequence(FaultKind::ALL.map(|(kind, _)| kind).to_vec(), 1..7),
+        kinds in prop::sample::subsequence(Chaos::KINDS.to_vec(), 1..7),
         max_down in 0u16..=1_000,
         max_duration in (1u64..=3_600_000_000).prop_map(Duration),
         from in 0u64..1_000_000_000,

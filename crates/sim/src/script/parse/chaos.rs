@@ -6,7 +6,7 @@ use super::reader::Reader;
 use super::{ParseResult, act};
 use crate::script::Command;
 use crate::workload::parse_thousandths;
-use crate::{Chaos, FaultKind};
+use crate::{Chaos, Verb};
 
 /// Parses the arguments of `plan at 1.2s crash S2`.
 pub(super) fn plan(reader: &mut Reader<'_>) -> ParseResult<Command> {
@@ -51,10 +51,10 @@ pub(super) fn chaos(reader: &mut Reader<'_>) -> ParseResult<Chaos> {
             "from" => chaos.from = Time(reader.duration("a start time, such as 1s")?.0),
             "until" => until = Some(Time(reader.duration("an end time, such as 60s")?.0)),
             "seed" => chaos.seed = reader.number("an integer seed", 0..=u64::MAX)?,
-            other => match FaultKind::ALL.iter().find(|(_, word)| *word == other) {
-                Some((kind, _)) => chaos.kinds.push(*kind),
+            other => match Chaos::KINDS.into_iter().find(|kind| kind.keyword() == other) {
+                Some(kind) => chaos.kinds.push(kind),
                 None => {
-                    let kinds: Vec<&str> = FaultKind::ALL.iter().map(|(_, word)| *word).collect();
+                    let kinds = Chaos::KINDS.map(Verb::keyword);
                     let help =
                         format!("expected one of: down, within, from, until, seed, {}", kinds.join(", "));
                     return reader.error_at_word(word, format!("unknown option `{other}`"), &help);

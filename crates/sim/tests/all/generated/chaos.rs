@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::common::{timeline, world};
 use faultline_model::{Duration, Time};
-use faultline_sim::{Chaos, FaultKind, PlanState, Script, Status, perform};
+use faultline_sim::{Chaos, PlanState, Script, Status, Verb, perform};
 use proptest::prelude::*;
 
 prop_compose! {
     fn any_chaos()(
         seed in any::<u64>(),
         rate in 1_000u32..600_000,
-        kinds in prop::sample::subsequence(FaultKind::ALL.map(|(kind, _)| kind).to_vec(), 1..=7),
+        kinds in prop::sample::subsequence(Chaos::KINDS.to_vec(), 1..=7),
         max_down in 0u16..3,
         within in 1_000u64..10_000_000,
         from in 0u64..1_000_000,
@@ -102,7 +102,7 @@ proptest! {
 fn fault_count_matches_rate() {
     let chaos = Chaos {
         rate: 60_000,
-        kinds: vec![FaultKind::Skew],
+        kinds: vec![Verb::Skew],
         max_duration: Duration::millis(1),
         until: Time(300_000_000),
         ..Chaos::with_defaults(5, Time::ZERO)
@@ -115,11 +115,8 @@ fn fault_count_matches_rate() {
 #[test]
 fn partitions_have_servers_on_both_sides() {
     for seed in 0..200 {
-        let chaos = Chaos {
-            rate: 600_000,
-            kinds: vec![FaultKind::Partition],
-            ..Chaos::with_defaults(seed, Time::ZERO)
-        };
+        let chaos =
+            Chaos { rate: 600_000, kinds: vec![Verb::Partition], ..Chaos::with_defaults(seed, Time::ZERO) };
         for (_, act) in chaos.faults(&world(1)) {
             let line = act.to_string();
             let Some(groups) = line.strip_prefix("partition ") else { continue };
