@@ -31,17 +31,8 @@ pub(super) fn chaos(reader: &mut Reader<'_>) -> ParseResult<Chaos> {
     let defaults = Chaos::with_defaults(0, Time::ZERO);
     let mut chaos = Chaos { rate, kinds: vec![], ..defaults.clone() };
     let mut until = None;
-    let mut seen: Vec<&str> = vec![];
-    while let Some(word) = reader.try_peek() {
-        if seen.contains(&word.text) {
-            return reader.error_at_word(
-                word,
-                format!("`{}` is specified twice", word.text),
-                "remove one of them",
-            );
-        }
-        seen.push(word.text);
-        reader.skip();
+    let mut seen = vec![];
+    while let Some(word) = reader.next_option(&mut seen)? {
         match word.text {
             "down" => {
                 chaos.max_down =

@@ -55,6 +55,18 @@ impl<'t> Reader<'t> {
         self.error_at(word.start, word.text.len(), message, help)
     }
 
+    /// Consumes the name of the next option, if any, and adds it to `seen`. Fails if it's already there.
+    pub fn next_option(&mut self, seen: &mut Vec<&'t str>) -> ParseResult<Option<Word<'t>>> {
+        let Some(word) = self.try_peek() else { return Ok(None) };
+        if seen.contains(&word.text) {
+            let message = format!("`{}` is specified twice", word.text);
+            return self.error_at_word(word, message, "remove one of them");
+        }
+        seen.push(word.text);
+        self.skip();
+        Ok(Some(word))
+    }
+
     /// Returns the unconsumed part of the line, trimmed.
     pub fn remaining(&self) -> Word<'t> {
         let rest = &self.code[self.position..];

@@ -23,17 +23,9 @@ pub(super) fn workload(reader: &mut Reader<'_>) -> ParseResult<Workload<String>>
         }
     };
     let mut spec = Workload::new(pace);
-    let mut seen: Vec<&str> = vec![];
-    while let Some(word) = reader.try_peek() {
-        if seen.contains(&word.text) {
-            return reader.error_at_word(
-                word,
-                format!("`{}` is specified twice", word.text),
-                "remove one of them",
-            );
-        }
-        seen.push(word.text);
-        option(reader.skip(), word, &mut spec)?;
+    let mut seen = vec![];
+    while let Some(word) = reader.next_option(&mut seen)? {
+        option(reader, word, &mut spec)?;
     }
     spec.validate().or_else(|reason| {
         reader.error_at(
