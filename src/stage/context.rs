@@ -169,8 +169,8 @@ impl StageContext {
 
     /// Returns the bounds of a node's card, or `None` if the node is hidden.
     pub fn card(self, node: NodeId) -> Option<Rect> {
-        let seat = || self.renderer.with_untracked(|renderer| renderer.frame()?.seat(node));
-        self.layouts.get_untracked().current.card(node).or_else(seat)
+        let place = || self.renderer.with_untracked(|renderer| renderer.frame()?.hosted_bounds(node));
+        self.layouts.get_untracked().current.card(node).or_else(place)
     }
 
     /// Returns `true` if dragging a node moves it. Reactive.

@@ -34,7 +34,7 @@ pub enum Motion {
     /// Time is stopped, so every change is eased.
     Paused,
     /// A crack has opened or closed, so the machines slide too.
-    Parting,
+    Partitioning,
 }
 
 /// The elements of the current frame.
@@ -69,7 +69,7 @@ impl Renderer {
     pub fn show(&mut self, frame: Frame, layers: &[Element; 2], mut motion: Motion) {
         let crack = frame.items.iter().find(|item| item.key == Key::Crack);
         if motion != Motion::None && crack != self.fixed.0.get(&Key::Crack).map(|sprite| &sprite.item) {
-            motion = Motion::Parting;
+            motion = Motion::Partitioning;
         }
         self.fixed.apply(&layers[0], &frame.items, motion);
         self.moving.apply(&layers[1], &frame.moving, motion);
@@ -217,7 +217,7 @@ impl Sprite {
         let is_jump = motion == Motion::Paused || old.at.distance(item.at) > MAX_STEP_PX;
         if motion == Motion::None {
             self.lag = Point::default();
-        } else if motion == Motion::Parting || item.origin.is_some() && is_jump {
+        } else if motion == Motion::Partitioning || item.origin.is_some() && is_jump {
             self.lag = Point { x: self.lag.x + old.at.x - item.at.x, y: self.lag.y + old.at.y - item.at.y };
         }
         if old.marks != item.marks || old.class != item.class || old.label != item.label {

@@ -266,7 +266,7 @@ pub struct RingMember {
     /// The node, which is drawn at its token if it has exactly one, and otherwise beside the ring.
     pub node: NodeId,
     /// The node's positions, one per virtual node. With none, it waits beside the ring. A token of
-    /// [`Ring::size`] or more seats the node without giving it an arc.
+    /// [`Ring::size`] or more places the node without giving it an arc.
     pub tokens: Vec<u64>,
     /// The color of the arcs that end at its tokens.
     pub hue: Hue,

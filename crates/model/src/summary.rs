@@ -127,8 +127,8 @@ pub enum Drawing {
     None,
     /// A row of cards, such as log entries, chunks or tasks.
     Cards(Vec<Card>),
-    /// A row of cartons, each labeled and colored like its card. They represent effects in the real world.
-    Cartons(Vec<Card>),
+    /// A row of packages, each labeled and colored like its card. They represent effects in the real world.
+    Packages(Vec<Card>),
     /// A gauge, such as the occupancy of a cache or an account balance.
     Level {
         /// The current amount.
@@ -168,7 +168,7 @@ pub enum Drawing {
 impl Drawing {
     /// Returns the cards, or an empty slice if this is not a row of cards.
     pub fn cards(&self) -> &[Card] {
-        if let Drawing::Cards(cards) | Drawing::Cartons(cards) = self { cards } else { &[] }
+        if let Drawing::Cards(cards) | Drawing::Packages(cards) = self { cards } else { &[] }
     }
 
     fn is_none(&self) -> bool {
@@ -305,9 +305,9 @@ impl Cell {
         Cell::cards(label, text, cards)
     }
 
-    /// Creates a row of cartons, with the same text alternative as [`Cell::row`].
-    pub fn cartons(label: &str, cards: Vec<Card>) -> Cell {
-        Cell { drawing: Drawing::Cartons(cards.clone()), ..Cell::row(label, cards) }
+    /// Creates a row of packages, with the same text alternative as [`Cell::row`].
+    pub fn packages(label: &str, cards: Vec<Card>) -> Cell {
+        Cell { drawing: Drawing::Packages(cards.clone()), ..Cell::row(label, cards) }
     }
 
     /// Creates a gauge that shows `value` out of `limit`.

@@ -53,7 +53,7 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: 
         let crack = if is_heal { crack } else { &[] };
         let stray = |at: Point| crack.iter().map(|it| 4.0 * it.distance(at)).reduce(f64::min).unwrap_or(0.0);
         let mut reserved = obstacles.clone();
-        reserved.extend(layout.berths.iter().map(|berth| berth.room(layout)));
+        reserved.extend(layout.waiting_areas.iter().map(|area| area.room(layout)));
         reserved.extend(layout.notes.iter().map(|(_, slot, _)| *slot));
         let corners = [
             (area.x, area.bottom()),

@@ -6,10 +6,10 @@
 use faultline_i18n::tr;
 use faultline_model::{Card, Hue, Time, Tint};
 
-use crate::carton;
 use crate::describe::join;
 use crate::geometry::{Point, Rect, point, rect};
 use crate::mark::{Align, Pen, Shape};
+use crate::package;
 use crate::props::{PropNeeds, Props};
 use crate::requirements::NodeNeeds;
 use crate::{Clocks, Density, Dial, Face, Font, Node, Queue, Row, Scene, Value};
@@ -153,7 +153,7 @@ pub(crate) struct Size {
     pub height: f64,
     pub props: Props,
     /// The height of the drawing and its props. It's the same for all nodes that stand side by side.
-    stature: f64,
+    drawing_height: f64,
     /// The height of the name and status.
     caption: f64,
     /// The height of the values.
@@ -167,7 +167,7 @@ impl Size {
     pub fn union(self, other: Size, style: Style) -> Size {
         style.with_height(Size {
             width: self.width.max(other.width),
-            stature: self.stature.max(other.stature),
+            drawing_height: self.drawing_height.max(other.drawing_height),
             caption: self.caption.max(other.caption),
             values: self.values.max(other.values),
             queue: self.queue.max(other.queue),
@@ -266,7 +266,7 @@ impl Scale {
                     .sum::<f64>()
                     - 3.0;
             }
-            Value::Cartons(cards) => return carton::width(self.chip, cards),
+            Value::Packages(cards) => return package::width(self.chip, cards),
             Value::Bar(.., text) | Value::Countdown(.., text) if text.is_empty() => BAR_WIDTH,
             Value::Bar(.., text) | Value::Countdown(.., text) => BAR_WIDTH + GAP + self.chip.width(text),
             Value::Clock(Clocks::TimeOfDay, ..) => self.value.width("00:00:00"),
@@ -280,7 +280,7 @@ impl Scale {
         match value {
             Value::Text(text) => self.value.widest(&self.value.wrap(text, 0.0)) + 2.0 * self.padding,
             Value::Chips(cards) => cards.iter().map(|card| chip_width(self.chip, card)).fold(0.0, f64::max),
-            Value::Cartons(cards) => carton::width(self.chip, &cards[cards.len().saturating_sub(2)..]),
+            Value::Packages(cards) => package::width(self.chip, &cards[cards.len().saturating_sub(2)..]),
             _ => self.value_width(value),
         }
     }
@@ -354,7 +354,7 @@ impl Style {
     fn row_heights(self, row: &Row, width: f64) -> (f64, f64) {
         let Scale { label, value, line, padding, .. } = *self.scale;
         let label_width = self.label_width(row);
-        let height = if matches!(row.value, Value::Cartons(_)) {
+        let height = if matches!(row.value, Value::Packages(_)) {
             line * if self.art >= 96.0 { 3.0 } else { 2.0 }
         } else {
             line
@@ -381,11 +381,11 @@ impl Style {
             Form::Side => size.props.clear(size.caption + size.values),
             Form::Tall | Form::Token => {}
         }
-        size.stature = size.stature.max(size.props.size.y);
+        size.drawing_height = size.drawing_height.max(size.props.size.y);
         let height = match self.form {
-            Form::Row => size.stature.max(size.caption) + size.values,
-            Form::Side => size.stature.max(size.caption + size.values),
-            Form::Tall | Form::Token => size.stature + size.caption + size.values,
+            Form::Row => size.drawing_height.max(size.caption) + size.values,
+            Form::Side => size.drawing_height.max(size.caption + size.values),
+            Form::Tall | Form::Token => size.drawing_height + size.caption + size.values,
         };
         Size { height, ..size }
     }
@@ -395,10 +395,10 @@ impl Style {
         let height = match self.form {
             Form::Row => size.height - size.values,
             Form::Side => size.height,
-            Form::Tall | Form::Token => return point(card.center().x, card.y + size.stature),
+            Form::Tall | Form::Token => return point(card.center().x, card.y + size.drawing_height),
         };
-        let slack = if size.props.has_bubbles() { 0.0 } else { height - size.stature };
-        point(card.x + size.props.stand.x / 2.0 + size.props.lean, card.y + height - slack / 2.0)
+        let slack = if size.props.has_bubbles() { 0.0 } else { height - size.drawing_height };
+        point(card.x + size.props.stand.x / 2.0 + size.props.offset_x, card.y + height - slack / 2.0)
     }
 
     /// Returns the room that a node needs for its card and its queue. In the workbench, a status is taken to be
@@ -500,7 +500,7 @@ impl Style {
                 self.draw_caption(pen, node, rest.take_top(size.caption), size.caption);
             }
             _ => {
-                rest.take_top(size.stature);
+                rest.take_top(size.drawing_height);
                 // The values follow the caption directly, even if another node's takes more lines.
                 let height =
                     self.draw_caption(pen, node, Rect { height: size.caption, ..rest }, size.caption);
@@ -589,7 +589,7 @@ impl Style {
                     draw_chip_box(pen, bounds, &cards[0]);
                     ("prefix", GAP)
                 }
-                Value::Chips(_) | Value::Cartons(_) => ("dim", 0.0),
+                Value::Chips(_) | Value::Packages(_) => ("dim", 0.0),
                 _ => {
                     *pen.rect("plaque", bounds, (line / 3.0).min(9.0)) = Some(node.hue);
                     ("prefix", padding)
@@ -638,7 +638,7 @@ impl Style {
                     }
                 }
             }
-            Value::Cartons(cards) => carton::draw(pen, bounds, chip, cards),
+            Value::Packages(cards) => package::draw(pen, bounds, chip, cards),
             Value::Bar(.., text) | Value::Countdown(.., text) => {
                 if !text.is_empty() {
                     let room = chip.width(text).min(inner.width - BAR_WIDTH / 2.0 - GAP);

@@ -194,7 +194,7 @@ fn slide(layout: &mut Layout, is_inside: &dyn Fn(usize) -> bool) -> Option<()> {
     let heading = others.iter().copied().reduce(Rect::union)?.center().direction(extent.center());
     others.extend(layout.figure.as_ref().map(|figure| figure.0));
     others.extend(layout.notes.iter().map(|(_, slot, _)| *slot));
-    others.extend(layout.berths.iter().map(|berth| berth.room(layout)));
+    others.extend(layout.waiting_areas.iter().map(|area| area.room(layout)));
     let Regions { area, panel, .. } = layout.regions;
     let limit =
         if panel.is_some() { area } else { Rect { x: 1.0, width: layout.screen.width - 2.0, ..area } };

@@ -299,8 +299,10 @@ fn value(cell: &Cell, casting: &Casting) -> Option<Value> {
             Some(hue) => Value::Chips(vec![Card::new(text).hue(hue).solid(true)]),
             None => Value::Text(text),
         },
-        Drawing::Cartons(cards) if cards.is_empty() => Value::Cartons(vec![Card::new(tr!("none"))]),
-        Drawing::Cartons(cards) => Value::Cartons(cards.iter().map(|card| colored(card, casting)).collect()),
+        Drawing::Packages(cards) if cards.is_empty() => Value::Packages(vec![Card::new(tr!("none"))]),
+        Drawing::Packages(cards) => {
+            Value::Packages(cards.iter().map(|card| colored(card, casting)).collect())
+        }
         Drawing::Cards(cards) if cards.is_empty() => Value::Chips(vec![Card::new(tr!("none"))]),
         Drawing::Cards(cards) => Value::Chips(cards.iter().map(|card| colored(card, casting)).collect()),
         Drawing::Level { value, limit } => {

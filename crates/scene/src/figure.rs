@@ -26,7 +26,7 @@ use std::sync::OnceLock;
 use faultline_chunk::{FetchError, chunk, now_or_never};
 use faultline_model::{Card, Figure, FigureKind};
 
-pub(crate) use self::hosting::Seating;
+pub(crate) use self::hosting::HostedNodes;
 use crate::card::draw_chip_box;
 use crate::geometry::Rect;
 use crate::mark::{Align, Pen, Shape};

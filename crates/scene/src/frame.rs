@@ -44,8 +44,8 @@ pub struct Frame {
     obstacles: Vec<Rect>,
     /// The legend's entries for `items`.
     legend: Vec<Entry>,
-    /// The layout for this scene, if it differs: with nodes seated in the figure, or with two sides slid apart.
-    seated: Option<Box<Layout>>,
+    /// The layout for this scene, if it differs: with nodes placed in the figure, or with two sides slid apart.
+    adjusted_layout: Option<Box<Layout>>,
 }
 
 /// The identity of an item from one frame to the next.
@@ -199,13 +199,13 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     let layout = parted.as_deref().unwrap_or(layout);
     frame.draw_background(layout);
     let annotations = annotations::items(layout, scene);
-    let mut seated = None;
+    let mut adjusted_layout = None;
     // The previous run of a comparison may be reduced to its header.
     if layout.regions.area.height >= 1.0 {
         let mut figure_items = vec![];
         if let Some(figure) = &scene.figure {
             match renderer(figure.kind()).and_then(|renderer| (renderer.draw)(layout, scene)) {
-                Some(drawn) => (figure_items, seated) = drawn,
+                Some(drawn) => (figure_items, adjusted_layout) = drawn,
                 None => frame.omitted.push("the figure".to_owned()),
             }
         }
@@ -219,17 +219,17 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
         let behind = frame.items.len();
         frame.draw_nodes(layout, scene);
         let cards = frame.items.split_off(behind);
-        frame.draw_links(seated.as_deref().unwrap_or(layout), scene, &cards, obstacles);
+        frame.draw_links(adjusted_layout.as_deref().unwrap_or(layout), scene, &cards, obstacles);
         frame.items.extend(cards);
         frame.knobs.extend(figure_items.iter().filter_map(track_stops));
         frame.items.extend(figure_items);
         frame.draw_node_handles(layout, scene, &annotations);
     }
-    frame.seated = seated;
+    frame.adjusted_layout = adjusted_layout;
     frame.items.extend(annotations);
     frame.draw_network_handles(layout, scene);
     frame.advance(layout, scene, time_us);
-    frame.seated = frame.seated.or(parted);
+    frame.adjusted_layout = frame.adjusted_layout.or(parted);
     frame
 }
 
@@ -268,7 +268,7 @@ impl Frame {
 
     /// Updates the moving items and the particles for another time between the same two events.
     pub fn advance(&mut self, layout: &Layout, scene: &Scene, time_us: f64) {
-        let layout = self.seated.as_deref().unwrap_or(layout);
+        let layout = self.adjusted_layout.as_deref().unwrap_or(layout);
         let gauges = self.gauges.iter().enumerate();
         self.moving = gauges
             .map(|(index, (node, it))| gauge(Key::Gauge(*node, index as u16), it, scene, time_us))
@@ -315,8 +315,8 @@ impl Frame {
     }
 
     /// Returns the bounds of a node that the figure draws. Other nodes are in [`Layout::card`].
-    pub fn seat(&self, node: NodeId) -> Option<Rect> {
-        Some(self.seated.as_ref()?.seating.seat(node)?.bounds)
+    pub fn hosted_bounds(&self, node: NodeId) -> Option<Rect> {
+        Some(self.adjusted_layout.as_ref()?.hosted.get(node)?.bounds)
     }
 
     /// Returns the center of a knob at each of its handle's stops, or nothing if the knob isn't drawn.
@@ -326,7 +326,7 @@ impl Frame {
 
     /// Returns the position on the ring that is nearest to `point`, or `None` if the figure isn't a ring.
     pub fn ring_position(&self, point: Point) -> Option<u64> {
-        let (center, size) = self.seated.as_ref()?.seating.ring?;
+        let (center, size) = self.adjusted_layout.as_ref()?.hosted.ring?;
         let turns = libm::atan2(point.x - center.x, center.y - point.y) / std::f64::consts::TAU;
         Some(((turns + 1.0) * size as f64).round() as u64 % size.max(1))
     }
@@ -362,7 +362,7 @@ impl Frame {
 
     /// Draws the Split and Heal buttons and the waiting messages, in the room that everything else has left.
     fn draw_network_handles(&mut self, layout: &Layout, scene: &Scene) {
-        let layout = self.seated.as_deref().unwrap_or(layout);
+        let layout = self.adjusted_layout.as_deref().unwrap_or(layout);
         self.obstacles = self.items.iter().filter(|item| item.is_solid).map(|item| item.bounds).collect();
         if layout.regions.area.height >= 1.0 {
             self.items.extend(buttons::items(layout, scene, self.crack.line(), &mut self.obstacles));
@@ -529,8 +529,9 @@ impl Frame {
         } else {
             Button::of(handle.gesture).map(|_| 2.0 * RADIUS)?
         };
-        let seat = self.items.iter().find(|item| item.key == Key::Node(node.id))?.bounds;
-        let seat = Rect::around(seat.center(), seat.width + width + 2.0, seat.height + 2.0 * RADIUS + 2.0);
+        let place = self.items.iter().find(|item| item.key == Key::Node(node.id))?.bounds;
+        let place =
+            Rect::around(place.center(), place.width + width + 2.0, place.height + 2.0 * RADIUS + 2.0);
         let screen = Rect { width: self.width, height: self.height, ..Rect::default() };
         let is_free = |center: &Point| {
             let bounds = Rect::around(*center, width, 2.0 * RADIUS);
@@ -540,12 +541,12 @@ impl Frame {
             };
             screen.contains(bounds) && !self.items.iter().chain(annotations).any(is_in_the_way)
         };
-        let Point { x, y } = seat.center();
+        let Point { x, y } = place.center();
         // The figure is in the middle, so the outer side comes first.
         let [outer, inner] =
-            if x < self.width / 2.0 { [seat.x, seat.right()] } else { [seat.right(), seat.x] };
-        let sides = [point(outer, y), point(x, seat.y), point(x, seat.bottom()), point(inner, y)];
-        let corners = [seat.y, seat.bottom()].into_iter().flat_map(|y| [point(outer, y), point(inner, y)]);
+            if x < self.width / 2.0 { [place.x, place.right()] } else { [place.right(), place.x] };
+        let sides = [point(outer, y), point(x, place.y), point(x, place.bottom()), point(inner, y)];
+        let corners = [place.y, place.bottom()].into_iter().flat_map(|y| [point(outer, y), point(inner, y)]);
         // A bubble's tail points down, so it goes above the node if it can.
         let above = is_request.then_some(sides[1]);
         let center = above.into_iter().chain(sides).chain(corners).find(is_free)?;
@@ -559,7 +560,7 @@ impl Frame {
 
 /// Returns the line for one direction of a link: its own arc if it has one, or else the line that both share.
 fn drawn_wire(layout: &Layout, from: NodeId, to: NodeId) -> Option<Wire> {
-    layout.arc(from, to).filter(|arc| !arc.is_flyover).or_else(|| layout.link(from, to))
+    layout.arc(from, to).filter(|arc| !arc.is_label_detour).or_else(|| layout.link(from, to))
 }
 
 /// Returns the point at which a wire that ends at `end` meets a node's drawing or text, if it has to go on to reach them.

@@ -7,12 +7,12 @@
 use faultline_model::{FigureKind, Hue, NodeId, SortedMap};
 
 use crate::card::{self, CROWD_STYLES, Detail, Size};
-use crate::figure::{self, FigureNeeds, Seating};
+use crate::figure::{self, FigureNeeds, HostedNodes};
 use crate::geometry::{Point, Rect, point, rect};
 use crate::placement::{Pattern, patterns};
 use crate::props::ROOMY_ART;
 use crate::requirements::{LinkNeeds, MANY_MESSAGES};
-use crate::waiting::{self, Berth};
+use crate::waiting::{self, WaitingArea};
 use crate::wire::{self, Wire, label_size};
 use crate::{Arrangement, Density, Font, Note, Requirements, Screen, annotations, legend, queue_line};
 
@@ -44,10 +44,10 @@ pub struct Layout {
     pub(crate) wires: SortedMap<[NodeId; 2], Wire>,
     /// The path of the messages from one node to another, where it was refined after the search.
     pub(crate) arcs: SortedMap<[NodeId; 2], Wire>,
-    pub(crate) berths: Vec<Berth>,
+    pub(crate) waiting_areas: Vec<WaitingArea>,
     pub(crate) figure: Option<(Rect, figure::Style, FigureNeeds)>,
     /// The positions of the nodes in the figure. They depend on the scene, so [`crate::frame`] fills them in.
-    pub(crate) seating: Seating,
+    pub(crate) hosted: HostedNodes,
     /// Each note's anchor, the room for its bubble, and the thing that the bubble points at.
     pub(crate) notes: Vec<(Note, Rect, Rect)>,
     /// The named outlines around groups of nodes.
@@ -97,7 +97,7 @@ impl Layout {
     }
 
     /// Returns the side of the largest machine on a card, or 0 if something was left out.
-    fn stature(&self, needs: &Requirements) -> f64 {
+    fn largest_drawing(&self, needs: &Requirements) -> f64 {
         let is_complete =
             self.cards.len() == needs.nodes.len() && self.figure.is_some() == needs.figure.is_some();
         match self.cards.iter().map(|slot| slot.style.art).reduce(f64::max) {
@@ -109,7 +109,7 @@ impl Layout {
 
     /// Returns the bounds of a node's card, or `None` if the node isn't on the stage.
     pub fn card(&self, id: NodeId) -> Option<Rect> {
-        self.slot(id).map(|slot| slot.bounds).or_else(|| Some(self.seating.seat(id)?.bounds))
+        self.slot(id).map(|slot| slot.bounds).or_else(|| Some(self.hosted.get(id)?.bounds))
     }
 
     /// Returns the position in an [`Arrangement::Free`] that puts the middle of a node's card at `center`, as
@@ -130,7 +130,7 @@ impl Layout {
         match self.wires.get(&[from.min(to), from.max(to)]) {
             Some(wire) => Some(if from < to { *wire } else { wire.reversed() }),
             None => {
-                self.seating.wire(from, to).or_else(|| Some(Wire::straight(self.card(from)?, self.card(to)?)))
+                self.hosted.wire(from, to).or_else(|| Some(Wire::straight(self.card(from)?, self.card(to)?)))
             }
         }
     }
@@ -143,7 +143,7 @@ impl Layout {
     /// Returns the line that is drawn for the link from one node to another.
     pub(crate) fn link(&self, from: NodeId, to: NodeId) -> Option<Wire> {
         let wire = self.wire(from, to)?;
-        Some(if wire.is_flyover { Wire::straight(self.card(from)?, self.card(to)?) } else { wire })
+        Some(if wire.is_label_detour { Wire::straight(self.card(from)?, self.card(to)?) } else { wire })
     }
 
     /// Returns `true` if `other` has the same style of figure, and its cards are in the same relative positions.
@@ -182,9 +182,9 @@ pub fn plan(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> 
     };
     let (mut layout, wanted) = (grown(0.0), if needs.is_pair() { ROOMY_ART } else { card::COMFORTABLE_ART });
     for share in [0.5, 1.0] {
-        if screen.spare_height > 0.0 && layout.stature(needs) < wanted {
+        if screen.spare_height > 0.0 && layout.largest_drawing(needs) < wanted {
             let taller = grown(share);
-            if taller.stature(needs) > layout.stature(needs) {
+            if taller.largest_drawing(needs) > layout.largest_drawing(needs) {
                 layout = taller;
             }
         }
@@ -390,9 +390,9 @@ impl<'n> Search<'n> {
             cards: vec![],
             wires: SortedMap::new(),
             arcs: SortedMap::new(),
-            berths: vec![],
+            waiting_areas: vec![],
             figure: None,
-            seating: Seating::default(),
+            hosted: HostedNodes::default(),
             notes: vec![],
             groups: vec![],
             dots: self.uses_dots().then(|| merged_kinds(self.needs)),
@@ -499,7 +499,7 @@ impl<'n> Search<'n> {
         }
         let mut layout = self.best.take().map_or_else(|| self.empty_layout(), |(_, layout)| layout);
         wire::add_arcs(&mut layout, self.needs);
-        waiting::reserve_berths(&mut layout, &self.needs.berths);
+        waiting::reserve_areas(&mut layout, &self.needs.waiting_areas);
         layout
     }
 
@@ -723,7 +723,7 @@ impl<'n> Search<'n> {
             cost += 9.0;
         }
         if cost < self.bound() {
-            cost += waiting::stranded_count(&layout, &self.needs.berths) as f64 * 4.0;
+            cost += waiting::unplaced_count(&layout, &self.needs.waiting_areas) as f64 * 4.0;
         }
         if !self.screen.is_phone() && self.regions.panel.is_none() {
             annotations::reserve_note_slots(&mut layout, self.needs);
@@ -746,22 +746,22 @@ impl<'n> Search<'n> {
             if self.links.len() <= MAX_ROUTED_WIRES && !self.in_crowd.contains(&true) {
                 let label = (layout.dots.is_none() && link.label_ems > 0.0)
                     .then(|| label_size(layout.message_font, link.label_ems));
-                let berth = waiting::berth_size(layout, &self.needs.berths, *ends);
-                let label = berth.or(label);
+                let waiting_area = waiting::area_size(layout, &self.needs.waiting_areas, *ends);
+                let label = waiting_area.or(label);
                 let route = |may_bend| Wire::route(from, to, label, &obstacles, self.regions.area, may_bend);
                 let (routed, wire_cost) = match route(may_bend) {
-                    // A message that waits on a flyover would seem to be going nowhere.
-                    (Wire { is_flyover: true, .. }, _) if berth.is_some() => route(false),
+                    // A message that waits on a detour would seem to be going nowhere.
+                    (Wire { is_label_detour: true, .. }, _) if waiting_area.is_some() => route(false),
                     routed => routed,
                 };
                 (wire, cost) = (routed, cost + wire_cost * weight);
                 // Messages that have to travel abreast don't show which one is ahead.
-                let (count, ems) = link.convoy;
-                let room = if wire.is_flyover { 0.0 } else { wire.length(wire.visible) };
+                let (count, ems) = link.burst;
+                let room = if wire.is_label_detour { 0.0 } else { wire.length(wire.visible) };
                 if label.is_some()
                     && count as f64 * wire.footprint(label_size(layout.message_font, ems)) > room
                 {
-                    cost += if wire.is_flyover { 4.0 } else { 2.0 } * weight;
+                    cost += if wire.is_label_detour { 4.0 } else { 2.0 } * weight;
                 }
             } else {
                 cost += (1.0 - wire.at(wire.visible[0]).distance(wire.at(wire.visible[1])) / 130.0).max(0.0)

@@ -228,7 +228,7 @@ fn place_particles(layout: &Layout, scene: &Scene, crack: &Crack, time_us: f64) 
 
 /// Returns the envelopes that are traveling on the same link and in the same direction as `message`, in send order.
 /// They include `message` itself, and there are none if it has been lost.
-pub(crate) fn convoy<'s>(scene: &'s Scene, message: &Message) -> impl Iterator<Item = &'s Message> {
+pub(crate) fn traveling_with<'s>(scene: &'s Scene, message: &Message) -> impl Iterator<Item = &'s Message> {
     let route = |it: &Message| {
         (matches!(it.travel, Travel::Moving(..)) && it.prominence == Prominence::Envelope)
             .then_some((it.from, it.to))
@@ -246,10 +246,10 @@ fn single_file_range(
     wire: &Wire,
     time_us: f64,
 ) -> Option<[f64; 2]> {
-    convoy(scene, message).nth(1).and(wire.labeled)?;
+    traveling_with(scene, message).nth(1).and(wire.labeled)?;
     let progress = |it: &Message| if scene.paused { 0.0 } else { it.travel.progress(time_us) };
     let (mut behind, mut ahead) = (0.0, 0.0);
-    for other in convoy(scene, message) {
+    for other in traveling_with(scene, message) {
         let size = envelope.size(EM.width(&other.label));
         let share = wire.footprint(size) / wire.length(wire.visible);
         match progress(other).total_cmp(&progress(message)).then(message.id.cmp(&other.id)) {
@@ -265,7 +265,10 @@ fn single_file_range(
 /// Returns where a message rests while time is paused, as its progress and its lane below the wire. Messages on
 /// one link line up in send order: from top to bottom if `is_stacked`, and otherwise along the wire.
 fn resting_place(scene: &Scene, message: &Message, is_stacked: bool) -> (f64, f64) {
-    match (convoy(scene, message).count(), convoy(scene, message).position(|other| other.id == message.id)) {
+    match (
+        traveling_with(scene, message).count(),
+        traveling_with(scene, message).position(|other| other.id == message.id),
+    ) {
         (count @ 2.., Some(index)) => {
             let (index, gaps) = (index as f64, (count - 1) as f64);
             if is_stacked { (0.5, index - gaps / 2.0) } else { (0.95 - 0.9 * index / gaps, 0.0) }
@@ -316,7 +319,7 @@ fn find_room(
                 || area.contains(bounds) && !obstacles.iter().any(|it| it.overlaps(bounds.inflated(1.5)));
             if best.is_none_or(|(least, ..)| cost < least)
                 && is_free()
-                && (is_still || !is_astray(layout, wire, bounds))
+                && (is_still || !is_off_wire(layout, wire, bounds))
             {
                 best = Some((cost, bounds, t));
             }
@@ -328,7 +331,7 @@ fn find_room(
 
 /// Returns `true` if an envelope has left `wire` and is nearer to another, so that it would seem to come from the wrong
 /// node.
-fn is_astray(layout: &Layout, wire: &Wire, bounds: Rect) -> bool {
+fn is_off_wire(layout: &Layout, wire: &Wire, bounds: Rect) -> bool {
     if wire.points(32).any(|at| bounds.contains(Rect::around(at, 0.0, 0.0))) {
         return false;
     }
@@ -363,7 +366,7 @@ fn pulse(layout: &Layout, message: &Message, wire: &Wire, progress: f64) -> Item
 }
 
 fn dot(layout: &Layout, scene: &Scene, message: &Message, wire: &Wire, at: Point) -> Item {
-    let diameter = match (layout.screen.is_phone(), layout.cards.len() > 16, layout.seating.seats.len() > 16)
+    let diameter = match (layout.screen.is_phone(), layout.cards.len() > 16, layout.hosted.placed.len() > 16)
     {
         // A message must be smaller than the dots that it travels between.
         (true, _, true) => 6.0,

@@ -1,4 +1,4 @@
-//! Cartons, which represent effects in the real world, such as an order that has been shipped.
+//! Packages, which represent effects in the real world, such as an order that has been shipped.
 
 use faultline_model::Card;
 
@@ -12,7 +12,7 @@ const GAP: f64 = 4.0;
 const GABLE: [(f64, f64); 7] =
     [(0.0, 1.0), (0.16, 0.3), (0.16, 0.0), (0.84, 0.0), (0.84, 0.3), (1.0, 1.0), (0.0, 1.0)];
 
-/// Returns the width of a row of cartons.
+/// Returns the width of a row of packages.
 pub(crate) fn width(font: Font, cards: &[Card]) -> f64 {
     cards.iter().map(|card| chip_width(font, card) + GAP).sum::<f64>() - GAP
 }
@@ -23,7 +23,7 @@ fn newest(font: Font, cards: &[Card], limit: f64) -> &[Card] {
     &cards[first.unwrap_or(cards.len())..]
 }
 
-/// Draws the newest cartons that fit, in the middle of `bounds`. One that isn't solid is only an outline.
+/// Draws the newest packages that fit, in the middle of `bounds`. One that isn't solid is only an outline.
 pub(crate) fn draw(pen: &mut Pen, bounds: Rect, font: Font, cards: &[Card]) {
     let cards = newest(font, cards, bounds.width);
     let mut row = Rect::around(bounds.center(), width(font, cards), bounds.height);
@@ -44,7 +44,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_narrow_row_keeps_its_newest_cartons() {
+    fn a_narrow_row_keeps_its_newest_packages() {
         let (font, cards) = (Font::bold(14.0), ["tea", "milk", "milk"].map(Card::value));
         assert_eq!(newest(font, &cards, width(font, &cards)), cards);
         assert_eq!(newest(font, &cards, width(font, &cards) - 1.0), &cards[1..]);

@@ -150,7 +150,7 @@ pub(crate) struct Props {
     /// The size of everything below the bubbles.
     pub stand: Point,
     /// The distance by which the drawing is to the right of the middle of `stand`.
-    pub lean: f64,
+    pub offset_x: f64,
     /// The side of the drawing.
     art: f64,
     /// The size of the drawing with its crown, buttons and shadow.
@@ -194,7 +194,7 @@ impl Props {
             let spare = (self.machine.x - self.art) / 2.0;
             let left = if has_timer || count > 1 { 0.0 } else { spare };
             let right = if count > usize::from(has_timer) { 0.0 } else { spare };
-            (self.lean, self.stand.x) = ((right - left) / 2.0, self.stand.x - left - right);
+            (self.offset_x, self.stand.x) = ((right - left) / 2.0, self.stand.x - left - right);
             self.size.x = if self.has_bubbles() { self.size.x } else { self.stand.x };
         }
     }
@@ -228,15 +228,15 @@ impl Props {
     }
 
     /// Returns the top of the room for the drawing and the buttons, at the middle of the drawing.
-    fn shoulder(self, base: Point) -> Point {
+    fn top_center(self, base: Point) -> Point {
         let beside = if self.art < ROOMY_ART { self.dial_room.x } else { 0.0 };
         point(base.x - beside / 2.0, base.y - self.machine.y + self.head)
     }
 
     /// Returns the bounds of the drawing.
     pub fn art(self, base: Point) -> Rect {
-        let shoulder = self.shoulder(base);
-        rect(shoulder.x - self.art / 2.0, shoulder.y + self.body - self.art, self.art, self.art)
+        let top_center = self.top_center(base);
+        rect(top_center.x - self.art / 2.0, top_center.y + self.body - self.art, self.art, self.art)
     }
 
     /// Returns the center of a button, if it has room. The timer is at the upper left, and the others take the
@@ -247,21 +247,21 @@ impl Props {
             (0 | 1, false) => 1 - rank,
             _ => rank,
         };
-        let shoulder = self.shoulder(base);
-        let x = shoulder.x + if matches!(corner, 0 | 3) { -self.reach } else { self.reach };
-        let y = shoulder.y + self.radius + 2.0 + if corner > 1 { MIN_HANDLE_DISTANCE } else { 0.0 };
+        let top_center = self.top_center(base);
+        let x = top_center.x + if matches!(corner, 0 | 3) { -self.reach } else { self.reach };
+        let y = top_center.y + self.radius + 2.0 + if corner > 1 { MIN_HANDLE_DISTANCE } else { 0.0 };
         self.buttons[button as usize].then_some(point(x, y))
     }
 
     /// Returns the bounds of a caption above the button at `center`, if it fits in `card` beside the crown.
     pub fn caption(self, base: Point, center: Point, text: &str, card: Rect) -> Option<Rect> {
-        let shoulder = self.shoulder(base);
-        let mut room = rect(card.x, shoulder.y - CAPTION_HEIGHT, card.width, CAPTION_HEIGHT);
-        let left = room.take_left(shoulder.x - self.crown_reach() - card.x);
+        let top_center = self.top_center(base);
+        let mut room = rect(card.x, top_center.y - CAPTION_HEIGHT, card.width, CAPTION_HEIGHT);
+        let left = room.take_left(top_center.x - self.crown_reach() - card.x);
         room.take_left(2.0 * self.crown_reach());
-        let room = if center.x < shoulder.x { left } else { room };
+        let room = if center.x < top_center.x { left } else { room };
         let bounds = Rect::around(center, CAPTION_FONT.width(text), CAPTION_HEIGHT).kept_inside(room);
-        let is_on_top = center.y < shoulder.y + MIN_HANDLE_DISTANCE;
+        let is_on_top = center.y < top_center.y + MIN_HANDLE_DISTANCE;
         (self.art >= ROOMY_ART && is_on_top && room.contains(bounds) && card.contains(bounds))
             .then_some(bounds)
     }

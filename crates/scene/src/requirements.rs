@@ -4,9 +4,9 @@ use faultline_model::{FigureKind, Hue, NodeId, Prominence, SortedMap};
 
 use crate::figure::{FigureNeeds, renderer};
 use crate::legend::{Entry, Swatch};
-use crate::messages::convoy;
+use crate::messages::traveling_with;
 use crate::props::PropNeeds;
-use crate::waiting::{Berth, STATIONS};
+use crate::waiting::{STOP_PERCENTS, WaitingArea};
 use crate::{Font, Message, Node, Note, Row, Scene, Travel, Value, card};
 
 /// The largest extent of everything that appears during a run. It only ever grows.
@@ -31,7 +31,7 @@ pub struct Requirements {
     /// The most messages in flight at once, up to [`MANY_MESSAGES`].
     pub(crate) messages: usize,
     /// The places at which messages wait, in the order in which they were first needed.
-    pub(crate) berths: Vec<Berth>,
+    pub(crate) waiting_areas: Vec<WaitingArea>,
     pub(crate) dots: bool,
     /// Whether cards and message labels have a fixed size, so that their contents need no room.
     has_fixed_sizes: bool,
@@ -78,7 +78,7 @@ pub(crate) struct LinkNeeds {
     pub label_ems: f64,
     /// The largest group of different messages that travel the same way at once: their number, and the mean
     /// width of their labels in ems.
-    pub convoy: (usize, f64),
+    pub burst: (usize, f64),
 }
 
 const EM: Font = Font::bold(1.0);
@@ -187,16 +187,17 @@ impl Requirements {
                 continue;
             }
             // While time stands still, a message that was caught on its way needs room too.
-            let is_stationed = |berth: &Berth| STATIONS.contains(&berth.percent);
-            let at_station =
-                |berth| if is_stationed(&berth) { berth } else { Berth { percent: STATIONS[1], ..berth } };
-            if let Some(berth) =
-                Berth::of(message).filter(|it| scene.paused || is_stationed(it)).map(at_station)
+            let is_at_stop = |area: &WaitingArea| STOP_PERCENTS.contains(&area.percent);
+            let snap_to_stop = |area| {
+                if is_at_stop(&area) { area } else { WaitingArea { percent: STOP_PERCENTS[1], ..area } }
+            };
+            if let Some(area) =
+                WaitingArea::of(message).filter(|it| scene.paused || is_at_stop(it)).map(snap_to_stop)
             {
-                match self.berths.iter_mut().find(|other| other.is_same_place(&berth)) {
-                    Some(known) => grew |= raise(&mut known.ems, berth.ems),
+                match self.waiting_areas.iter_mut().find(|other| other.is_same_place(&area)) {
+                    Some(known) => grew |= raise(&mut known.ems, area.ems),
                     None => {
-                        self.berths.push(berth);
+                        self.waiting_areas.push(area);
                         grew = true;
                     }
                 }
@@ -208,10 +209,10 @@ impl Requirements {
                 grew |= raise(&mut link.is_used, true);
                 if !scene.dots && !is_workbench && is_envelope(message) {
                     grew |= raise(&mut link.label_ems, EM.width(&message.label));
-                    let labels = || convoy(scene, message).map(|it| &it.label);
+                    let labels = || traveling_with(scene, message).map(|it| &it.label);
                     if self.messages < MANY_MESSAGES && labels().any(|label| *label != message.label) {
                         let (count, ems) = (labels().count(), labels().map(|it| EM.width(it)).sum::<f64>());
-                        grew |= raise(&mut link.convoy, (count, ems / count as f64));
+                        grew |= raise(&mut link.burst, (count, ems / count as f64));
                     }
                 }
             }

@@ -240,8 +240,8 @@ pub enum Value {
     Text(String),
     /// Colored chips, oldest first. If they don't all fit, the oldest are replaced by their count.
     Chips(Vec<Card>),
-    /// Cartons, oldest first. If they don't all fit, the oldest are left out.
-    Cartons(Vec<Card>),
+    /// Packages, oldest first. If they don't all fit, the oldest are left out.
+    Packages(Vec<Card>),
     /// A bar filled between two fractions of its width, next to a text.
     Bar(f64, f64, String),
     /// A bar that empties between two true times, next to a text.

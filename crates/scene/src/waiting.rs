@@ -1,6 +1,6 @@
 //! Waiting messages, which keep their places until they're delivered or dropped.
 //!
-//! The layout reserves a berth for each place at which messages wait during the run, so that a message's position
+//! The layout reserves a waiting area for each place at which messages wait during the run, so that a message's position
 //! doesn't depend on which others are there.
 
 use faultline_i18n::tr;
@@ -13,37 +13,37 @@ use crate::mark::{Align, Pen};
 use crate::wire::{Wire, interpolate};
 use crate::{Font, Gesture, Item, Layout, Message, Scene, Travel, messages};
 
-/// The percentages of its path at which a message waits if it's caught as it's sent. Only these get berths.
-pub(crate) const STATIONS: [u8; 3] = [15, 50, 85];
+/// The percentages of its path at which a message waits if it's caught as it's sent. Only these get reserved areas.
+pub(crate) const STOP_PERCENTS: [u8; 3] = [15, 50, 85];
 const DROP_DIAMETER: f64 = 24.0;
-/// The greatest distance from a berth to its wire, in pixels.
+/// The greatest distance from a waiting area to its wire, in pixels.
 const MAX_DETOUR: f64 = 110.0;
 
 /// A place at which messages wait.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Berth {
+pub(crate) struct WaitingArea {
     /// The sender and the receiver.
     pub route: [NodeId; 2],
     /// The percentage of the path.
     pub percent: u8,
     /// The width of the longest label, in ems.
     pub ems: f64,
-    /// The center of the envelope. Only a layout's berths have one.
+    /// The center of the envelope. Only a layout's areas have one.
     pub at: Point,
 }
 
 /// The messages at one place, from top to bottom.
 struct Stack<'s> {
-    berth: Berth,
+    area: WaitingArea,
     messages: Vec<&'s Message>,
 }
 
-impl Berth {
-    /// Returns the berth that a message needs, if it's waiting.
-    pub fn of(message: &Message) -> Option<Berth> {
+impl WaitingArea {
+    /// Returns the area that a message needs, if it's waiting.
+    pub fn of(message: &Message) -> Option<WaitingArea> {
         let Travel::Waiting(percent) = message.travel else { return None };
         let (route, ems) = ([message.from, message.to], Font::bold(1.0).width(&message.label));
-        (message.prominence != Prominence::Hidden).then_some(Berth {
+        (message.prominence != Prominence::Hidden).then_some(WaitingArea {
             route,
             percent,
             ems,
@@ -51,7 +51,7 @@ impl Berth {
         })
     }
 
-    pub fn is_same_place(&self, other: &Berth) -> bool {
+    pub fn is_same_place(&self, other: &WaitingArea) -> bool {
         (self.route, self.percent) == (other.route, other.percent)
     }
 
@@ -62,14 +62,14 @@ impl Berth {
         envelope.bounds(self.ems).union(button).inflated(2.0).shifted(self.at)
     }
 
-    /// Returns this berth at the point on its wire where it belongs.
-    fn on_wire(self, layout: &Layout) -> Option<Berth> {
+    /// Returns this area at the point on its wire where it belongs.
+    fn on_wire(self, layout: &Layout) -> Option<WaitingArea> {
         let wire = layout.arc(self.route[0], self.route[1])?;
-        Some(Berth { at: wire.at(interpolate(wire.visible, f64::from(self.percent) / 100.0)), ..self })
+        Some(WaitingArea { at: wire.at(interpolate(wire.visible, f64::from(self.percent) / 100.0)), ..self })
     }
 
-    /// Returns this berth at the best position that is clear of `obstacles`, if there's one near enough.
-    fn placed(self, layout: &Layout, obstacles: &[Rect], reach: f64) -> Option<Berth> {
+    /// Returns this area at the best position that is clear of `obstacles`, if there's one near enough.
+    fn placed(self, layout: &Layout, obstacles: &[Rect], reach: f64) -> Option<WaitingArea> {
         let (wire, home) = (layout.arc(self.route[0], self.route[1])?, self.on_wire(layout)?);
         // Leaving the wire is worse than being a little early or late on it.
         let distance = |wire: &Wire, at: Point| at.distance(wire.at(wire.nearest(at)));
@@ -80,9 +80,9 @@ impl Berth {
             let own = distance(&wire, at);
             2.0 * own + if own > 12.0 && others().any(|(_, it)| distance(it, at) < own) { 60.0 } else { 0.0 }
         };
-        let room = Berth { at: Point::default(), ..self }.room(layout);
+        let room = WaitingArea { at: Point::default(), ..self }.room(layout);
         let at = buttons::nearest_free(home.at, room, layout.regions.area, obstacles, &stray)?;
-        (distance(&wire, at) <= reach).then_some(Berth { at, ..self })
+        (distance(&wire, at) <= reach).then_some(WaitingArea { at, ..self })
     }
 }
 
@@ -95,32 +95,33 @@ fn drop_offset(envelope: Envelope) -> Point {
     point(envelope.paper().right() + 6.0, envelope.paper().y - 4.0)
 }
 
-/// Returns the size of the largest berth that is needed between two nodes, in either direction.
-pub(crate) fn berth_size(layout: &Layout, berths: &[Berth], ends: [NodeId; 2]) -> Option<Point> {
-    let on_link = berths.iter().filter(|berth| berth.route.iter().all(|node| ends.contains(node)));
-    on_link.map(|berth| berth.room(layout)).reduce(Rect::union).map(|room| point(room.width, room.height))
+/// Returns the size of the largest area that is needed between two nodes, in either direction.
+pub(crate) fn area_size(layout: &Layout, areas: &[WaitingArea], ends: [NodeId; 2]) -> Option<Point> {
+    let on_link = areas.iter().filter(|area| area.route.iter().all(|node| ends.contains(node)));
+    on_link.map(|area| area.room(layout)).reduce(Rect::union).map(|room| point(room.width, room.height))
 }
 
-/// Returns the number of berths, up to two, that have no room on their wire or near it.
-pub(crate) fn stranded_count(layout: &Layout, berths: &[Berth]) -> usize {
+/// Returns the number of areas, up to two, that have no room on their wire or near it.
+pub(crate) fn unplaced_count(layout: &Layout, areas: &[WaitingArea]) -> usize {
     let obstacles = layout.obstacles();
-    let is_stranded = |berth: &&Berth| {
-        let is_blocked = layout.wire(berth.route[0], berth.route[1]).is_some_and(|it| it.labeled.is_none());
-        is_blocked && berth.placed(layout, &obstacles, MAX_DETOUR / 2.0).is_none()
+    let is_unplaced = |area: &&WaitingArea| {
+        let is_blocked = layout.wire(area.route[0], area.route[1]).is_some_and(|it| it.labeled.is_none());
+        is_blocked && area.placed(layout, &obstacles, MAX_DETOUR / 2.0).is_none()
     };
-    berths.iter().filter(is_stranded).take(2).count()
+    areas.iter().filter(is_unplaced).take(2).count()
 }
 
-/// Finds room for berths in the order in which they were first needed, so that a new one moves no others.
-pub(crate) fn reserve_berths(layout: &mut Layout, berths: &[Berth]) {
+/// Finds room for areas in the order in which they were first needed, so that a new one moves no others.
+pub(crate) fn reserve_areas(layout: &mut Layout, areas: &[WaitingArea]) {
     let mut obstacles = layout.obstacles();
     obstacles.extend(layout.notes.iter().map(|(_, slot, _)| *slot));
-    for berth in berths {
-        // A second berth on a route is worth less of a detour, because its messages can stack on the first.
-        let reach = if layout.berths.iter().any(|it| it.route == berth.route) { 70.0 } else { MAX_DETOUR };
-        if let Some(berth) = berth.placed(layout, &obstacles, reach) {
-            obstacles.push(berth.room(layout));
-            layout.berths.push(berth);
+    for area in areas {
+        // A second area on a route is worth less of a detour, because its messages can stack on the first.
+        let reach =
+            if layout.waiting_areas.iter().any(|it| it.route == area.route) { 70.0 } else { MAX_DETOUR };
+        if let Some(area) = area.placed(layout, &obstacles, reach) {
+            obstacles.push(area.room(layout));
+            layout.waiting_areas.push(area);
         }
     }
 }
@@ -128,12 +129,12 @@ pub(crate) fn reserve_berths(layout: &mut Layout, berths: &[Berth]) {
 /// Returns the items of the waiting messages, and adds the room that they take to `obstacles`.
 pub(crate) fn items(layout: &Layout, scene: &Scene, obstacles: &mut Vec<Rect>) -> Vec<Item> {
     let (mut trails, mut items) = (vec![], vec![]);
-    for Stack { berth, messages } in stacks(layout, scene, obstacles) {
+    for Stack { area, messages } in stacks(layout, scene, obstacles) {
         let envelope = envelope(layout);
         for (depth, message) in messages.iter().enumerate().rev() {
             let Some(wire) = layout.arc(message.from, message.to) else { continue };
             let bounds = envelope.bounds(Font::bold(1.0).width(&message.label));
-            let at = berth.at.moved(point(-3.0, -3.0), depth.min(2) as f64);
+            let at = area.at.moved(point(-3.0, -3.0), depth.min(2) as f64);
             let mut pen = Pen::default();
             messages::draw_emphasis(&mut pen, scene, message, envelope.paper());
             envelope.draw(&mut pen, message, if depth == 0 { &message.label } else { "" });
@@ -143,39 +144,39 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, obstacles: &mut Vec<Rect>) -
             }
             let item = messages::item(message, at, bounds, wire.at(wire.visible[0]), pen);
             items.push(Item { is_solid: depth == 0, ..item });
-            items.extend(drop_button(scene, message, berth.at.moved(drop_offset(envelope), 1.0)));
+            items.extend(drop_button(scene, message, area.at.moved(drop_offset(envelope), 1.0)));
         }
     }
     trails.append(&mut items);
     trails
 }
 
-/// Gives each waiting message a place: its berth, any free room, or else the nearest stack.
+/// Gives each waiting message a place: its area, any free room, or else the nearest stack.
 fn stacks<'s>(layout: &Layout, scene: &'s Scene, obstacles: &mut Vec<Rect>) -> Vec<Stack<'s>> {
     let (mut stacks, fixed): (Vec<Stack>, _) = (vec![], obstacles.len());
-    // Messages with a berth go first, so that the others can't take it.
-    for has_berth in [true, false] {
+    // Messages with a waiting area go first, so that the others can't take it.
+    for has_area in [true, false] {
         for message in &scene.messages {
-            let Some(wanted) = Berth::of(message).and_then(|it| it.on_wire(layout)) else { continue };
-            let is_usable = |it: &&Berth| {
+            let Some(wanted) = WaitingArea::of(message).and_then(|it| it.on_wire(layout)) else { continue };
+            let is_usable = |it: &&WaitingArea| {
                 it.route == wanted.route
-                    && STATIONS.contains(&wanted.percent)
+                    && STOP_PERCENTS.contains(&wanted.percent)
                     && !obstacles[..fixed].iter().any(|other| other.overlaps(it.room(layout)))
             };
-            let usable = layout.berths.iter().filter(is_usable);
+            let usable = layout.waiting_areas.iter().filter(is_usable);
             let reserved = usable.min_by_key(|it| it.percent.abs_diff(wanted.percent)).copied();
-            if reserved.is_some() != has_berth {
+            if reserved.is_some() != has_area {
                 continue;
             }
-            let mut stack = stacks.iter().position(|it| it.berth.is_same_place(&reserved.unwrap_or(wanted)));
+            let mut stack = stacks.iter().position(|it| it.area.is_same_place(&reserved.unwrap_or(wanted)));
             if stack.is_none() {
                 let free = reserved.or_else(|| wanted.placed(layout, obstacles, f64::INFINITY));
-                if let Some(berth) = free.or(stacks.is_empty().then_some(wanted)) {
-                    obstacles.push(berth.room(layout));
-                    stacks.push(Stack { berth, messages: vec![message] });
+                if let Some(area) = free.or(stacks.is_empty().then_some(wanted)) {
+                    obstacles.push(area.room(layout));
+                    stacks.push(Stack { area, messages: vec![message] });
                     continue;
                 }
-                stack = (0..stacks.len()).min_by_key(|&it| stacks[it].berth.at.distance(wanted.at) as u32);
+                stack = (0..stacks.len()).min_by_key(|&it| stacks[it].area.at.distance(wanted.at) as u32);
             }
             // A hint has to point at something that can be tapped.
             let is_on_top = is_hinted(scene, &[Gesture::Deliver(message.id), Gesture::Drop(message.id)]);
@@ -200,6 +201,6 @@ fn drop_button(scene: &Scene, message: &Message, at: Point) -> Option<Item> {
     pen.rect("network-button fault", bounds.inflated(-1.0), DROP_DIAMETER / 2.0);
     pen.cross(Point::default(), 4.0);
     let label = tr!("Drop {message}", message = message.description);
-    // It overlaps its envelope, and the berth keeps everything else away.
+    // It overlaps its envelope, and the area keeps everything else away.
     Some(Item { is_solid: false, ..buttons::item(handle, at, bounds, pen, label) })
 }

@@ -20,7 +20,7 @@ pub(crate) struct Wire {
     /// The range in which the longest label fits, if any.
     pub labeled: Option<[f64; 2]>,
     /// Whether the curve bends only to give labels room. Messages follow it, but the link is drawn straight.
-    pub is_flyover: bool,
+    pub is_label_detour: bool,
     /// Whether there is room for large envelopes. [`Wire::labeled`] is then the range in which those fit.
     pub is_roomy: bool,
 }
@@ -36,7 +36,7 @@ impl Wire {
             curve: [a, a.toward(b, 1.0 / 3.0), a.toward(b, 2.0 / 3.0), b],
             visible: [exit(from), 1.0 - exit(to)],
             labeled: None,
-            is_flyover: false,
+            is_label_detour: false,
             is_roomy: false,
         }
     }
@@ -193,9 +193,9 @@ impl Wire {
                 cost += 7.0;
                 is_direct = false;
             }
-            wire.is_flyover = rise != 0.0 && is_direct;
+            wire.is_label_detour = rise != 0.0 && is_direct;
             // A message that leaves its link looks like a glitch, so smaller cards are the lesser evil.
-            cost += if wire.is_flyover { 2.0 } else { 0.0 };
+            cost += if wire.is_label_detour { 2.0 } else { 0.0 };
             wire.labeled = label.and_then(|size| wire.clear_range(centered(size), obstacles, area));
             // Messages need a path long enough to be seen moving.
             cost += match (label, wire.labeled) {
@@ -253,10 +253,10 @@ pub(crate) fn add_arcs(layout: &mut Layout, needs: &Requirements) {
                 wire.clear_range(shape, &obstacles[..cards], area).filter(|_| layout.dots.is_none())
             };
             let small = range(centered(label_size(font, link.label_ems)));
-            let convoy = link.convoy.0 as f64 * wire.footprint(large.size(link.convoy.1));
+            let burst = link.burst.0 as f64 * wire.footprint(large.size(link.burst.1));
             let roomy = range(large.bounds(link.label_ems)).filter(|&range| {
                 is_quiet
-                    && convoy <= wire.length(wire.visible)
+                    && burst <= wire.length(wire.visible)
                     && wire.length(range) >= small.map_or(0.0, |small| wire.length(small) / 2.0)
             });
             Wire { labeled: roomy.or(small), is_roomy: roomy.is_some(), ..wire }

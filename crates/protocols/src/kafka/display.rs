@@ -64,7 +64,7 @@ impl ProtocolDisplay for Kafka {
             }
             Kafka::Consumer(consumer) => consumer_summary(consumer, display, knobs),
             Kafka::Sink(sink) => NodeSummary::new(msg!("sink"), Body::Database, Hue::Green)
-                .cells([Cell::cartons(msg!("output"), cartons(&sink.outputs, knobs))])
+                .cells([Cell::packages(msg!("output"), packages(&sink.outputs, knobs))])
                 .cells(is_atomic.then(|| saved_offsets(&sink.offsets))),
         }
     }
@@ -171,8 +171,8 @@ fn value_card(value: &str) -> Card {
     }
 }
 
-/// Returns a carton for each of the latest outputs. With one partition, skipped records get an outline.
-fn cartons(outputs: &[Output], knobs: &Knobs) -> Vec<Card> {
+/// Returns a package for each of the latest outputs. With one partition, skipped records get an outline.
+fn packages(outputs: &[Output], knobs: &Knobs) -> Vec<Card> {
     let mut cards = vec![];
     for Output { offset, record, .. } in tail(outputs) {
         if knobs.partitions == 1 && *offset > 0 && outputs.iter().all(|other| other.offset + 1 != *offset) {

@@ -45,39 +45,39 @@ fn include(needs: &mut Requirements, figure: &Figure, scene: &Scene) -> bool {
 
 fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
     let (bounds, _, needs) = layout.figure.as_ref()?;
-    let (items, seating) = match scene.figure.as_ref()? {
+    let (items, hosted) = match scene.figure.as_ref()? {
         Figure::Ring(ring) => needs.draw_ring(scene, ring, *bounds),
         Figure::Network(network) => needs.draw_network(scene, network, *bounds),
         _ => return None,
     };
-    Some((items, Some(Box::new(Layout { seating, ..layout.clone() }))))
+    Some((items, Some(Box::new(Layout { hosted, ..layout.clone() }))))
 }
 
 /// The positions of the nodes in a figure. Unlike cards, they can move during a run.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Seating {
-    /// The seats, ordered by node.
-    pub seats: Vec<Seat>,
+pub(crate) struct HostedNodes {
+    /// The nodes, ordered by ID.
+    pub placed: Vec<HostedNode>,
     /// The center and the number of positions, if the figure is a ring.
     pub ring: Option<(Point, u64)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Seat {
+pub(crate) struct HostedNode {
     pub node: NodeId,
     pub bounds: Rect,
     /// The point where the node's messages start and end.
     pub port: Point,
 }
 
-impl Seating {
-    pub fn seat(&self, node: NodeId) -> Option<&Seat> {
-        self.seats.binary_search_by_key(&node, |seat| seat.node).ok().map(|index| &self.seats[index])
+impl HostedNodes {
+    pub fn get(&self, node: NodeId) -> Option<&HostedNode> {
+        self.placed.binary_search_by_key(&node, |hosted| hosted.node).ok().map(|index| &self.placed[index])
     }
 
-    /// Returns the path of messages between two seated nodes.
+    /// Returns the path of messages between two hosted nodes.
     pub fn wire(&self, from: NodeId, to: NodeId) -> Option<Wire> {
-        let (from, to) = (self.seat(from)?, self.seat(to)?);
+        let (from, to) = (self.get(from)?, self.get(to)?);
         let wire = match self.ring {
             Some((center, _)) => {
                 Wire { curve: chord(from.port, to.port, center), visible: [0.0, 1.0], ..Wire::default() }

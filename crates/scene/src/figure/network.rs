@@ -3,7 +3,7 @@
 use faultline_i18n::tr;
 use faultline_model::{Card, Hue, Network, sort_by_key};
 
-use super::hosting::{Seat, Seating, draw_body, draw_dot, node_item};
+use super::hosting::{HostedNode, HostedNodes, draw_body, draw_dot, node_item};
 use super::{FigureNeeds, HEADING};
 use crate::card::tint;
 use crate::geometry::{Point, Rect, heading, point};
@@ -63,7 +63,7 @@ impl FigureNeeds {
         scene: &Scene,
         network: &Network,
         bounds: Rect,
-    ) -> (Vec<Item>, Seating) {
+    ) -> (Vec<Item>, HostedNodes) {
         let (mut pen, mut rest) = (Pen::default(), bounds);
         self.draw_key_with(&mut pen, &network.key, &mut rest, &|pen, slot, entry| {
             draw_dot(pen, slot.center(), 12.0, entry)
@@ -107,7 +107,7 @@ impl FigureNeeds {
         // In a star, all the dots have to fit on one ellipse.
         let spacing = if depth == 1 { 5.8 * radii.x.min(radii.y) / points.len() as f64 } else { f64::MAX };
         let dot = (rest.height / (points.len() as f64).sqrt() / 2.6).min(spacing).clamp(4.0, 26.0);
-        let mut seats = vec![];
+        let mut placed = vec![];
         for (index, ((id, card), at)) in network.nodes.iter().zip(points).enumerate() {
             let progress = network.progress.get(index).copied();
             let Some(node) = scene.node(*id) else { continue };
@@ -118,10 +118,10 @@ impl FigureNeeds {
             let label = crate::describe::join(", ", &[&item.label, meaning.map_or("", |entry| &entry.text)]);
             // Labeled nodes are painted last, so that no dot covers them.
             items.insert(if caption.is_empty() { 1 } else { items.len() }, Item { label, ..item });
-            seats.push(Seat { node: *id, bounds: Rect::around(at, size, size), port: at });
+            placed.push(HostedNode { node: *id, bounds: Rect::around(at, size, size), port: at });
         }
-        sort_by_key(&mut seats, |seat| seat.node);
-        (items, Seating { seats, ring: None })
+        sort_by_key(&mut placed, |place| place.node);
+        (items, HostedNodes { placed, ring: None })
     }
 }
 
@@ -157,10 +157,10 @@ fn draw_node(
     node: &Node,
     (card, progress): (&Card, Option<u8>),
     caption: &str,
-    seat: Rect,
+    place: Rect,
     figure: Rect,
 ) -> Item {
-    let (mut pen, body) = (Pen::default(), Rect::around(Point::default(), seat.width, seat.height));
+    let (mut pen, body) = (Pen::default(), Rect::around(Point::default(), place.width, place.height));
     draw_ring(&mut pen, node, body.inflated(2.0));
     if caption.is_empty() && node.face != Face::Crashed {
         draw_dot(&mut pen, body.center(), body.width, card);
@@ -179,16 +179,16 @@ fn draw_node(
         let hue = if card.solid || tint(card) != Hue::Gray { tint(card) } else { node.hue };
         draw_body(&mut pen, node, body.inflated(progress.map_or(0.0, |_| -body.width * 0.11)), hue);
     }
-    let mut bounds = seat;
+    let mut bounds = place;
     if !caption.is_empty() {
-        let font = Font::bold(if seat.width > 44.0 { 16.0 } else { HEADING.size });
+        let font = Font::bold(if place.width > 44.0 { 16.0 } else { HEADING.size });
         let below =
-            point(seat.center().x, seat.bottom() + progress.map_or(8.0, |_| seat.width * 0.06 + 10.0));
+            point(place.center().x, place.bottom() + progress.map_or(8.0, |_| place.width * 0.06 + 10.0));
         let tag = Rect::around(below, font.width(caption) + 8.0, font.size + 3.0).kept_inside(figure);
-        let relative = tag.shifted(point(-seat.center().x, -seat.center().y));
+        let relative = tag.shifted(point(-place.center().x, -place.center().y));
         pen.rect("backdrop", relative, 6.0);
         pen.text("name", relative, Align::Center, font, caption);
-        bounds = seat.union(tag);
+        bounds = place.union(tag);
     }
-    Item { bounds, is_solid: !caption.is_empty(), ..node_item(node, seat, pen, &card.text) }
+    Item { bounds, is_solid: !caption.is_empty(), ..node_item(node, place, pen, &card.text) }
 }

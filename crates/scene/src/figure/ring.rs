@@ -1,6 +1,6 @@
 //! The ring figure: the arcs that members own, their keys, arrows across the ring, and the members around it.
 //!
-//! A token of `size + position` isn't on the ring and owns no arc. It only seats its member beside `position`, where
+//! A token of `size + position` isn't on the ring and owns no arc. It only places its member beside `position`, where
 //! the member is about to join or has just left.
 
 use std::f64::consts::TAU;
@@ -8,7 +8,7 @@ use std::f64::consts::TAU;
 use faultline_i18n::{tr, trn};
 use faultline_model::{Card, Hue, Ring, RingArrow, RingKey, RingMember, sort_by, sort_by_key};
 
-use super::hosting::{Needs, Seat, Seating, chord, draw_body, draw_dot, node_item};
+use super::hosting::{HostedNode, HostedNodes, Needs, chord, draw_body, draw_dot, node_item};
 use super::{CAPTION_HEIGHT, FigureNeeds, HEADING};
 use crate::buttons::draw_hint;
 use crate::card::tint;
@@ -388,7 +388,7 @@ impl FigureNeeds {
         }
     }
 
-    pub(super) fn draw_ring(&self, scene: &Scene, ring: &Ring, bounds: Rect) -> (Vec<Item>, Seating) {
+    pub(super) fn draw_ring(&self, scene: &Scene, ring: &Ring, bounds: Rect) -> (Vec<Item>, HostedNodes) {
         let (mut pen, mut area) = (Pen::default(), bounds);
         self.draw_key_with(&mut pen, &ring.key, &mut area, &|pen, slot, entry| {
             let (center, hue) = (slot.center(), tint(entry));
@@ -416,18 +416,18 @@ impl FigureNeeds {
         }
         let labels = circle.draw_labels(&mut pen, ring, &wires, inset);
 
-        let mut placed: Vec<(&RingMember, f64)> = ring
+        let mut anchored: Vec<(&RingMember, f64)> = ring
             .members
             .iter()
             .filter_map(|it| Some((it, circle.turns(anchor(it, form)?).fract())))
             .collect();
-        sort_by(&mut placed, |a, b| a.1.total_cmp(&b.1));
-        let mut angles: Vec<f64> = placed.iter().map(|(_, turns)| *turns).collect();
+        sort_by(&mut anchored, |a, b| a.1.total_cmp(&b.1));
+        let mut angles: Vec<f64> = anchored.iter().map(|(_, turns)| *turns).collect();
         if !matches!(form, Form::Dot(_)) {
             circle.spread(&mut angles, size, gap, area);
         }
-        let mut seats = vec![];
-        for ((member, turns), angle) in placed.iter().zip(angles) {
+        let mut placed = vec![];
+        for ((member, turns), angle) in anchored.iter().zip(angles) {
             // Room is reserved for the longest label, but a member that has none doesn't need it.
             let size =
                 if member.label.is_empty() { form.size(&Needs { label: 0.0, ..self.members }) } else { size };
@@ -439,29 +439,33 @@ impl FigureNeeds {
                 let end = Rect::around(bend, 0.0, 0.0).kept_inside(card.inflated(-2.0)).center();
                 pen.add("stem", Shape::Polyline(vec![circle.at(*turns, stroke * 0.8), bend, end]));
             }
-            seats.push(Seat { node: member.node, bounds: card, port: circle.at(*turns, stroke / 2.0 + 3.0) });
+            placed.push(HostedNode {
+                node: member.node,
+                bounds: card,
+                port: circle.at(*turns, stroke / 2.0 + 3.0),
+            });
         }
-        seat_aside(ring, form, size, circle, area, &mut seats);
-        sort_by_key(&mut seats, |seat| seat.node);
-        let seating = Seating { seats, ring: Some((circle.center, ring.size)) };
+        place_aside(ring, form, size, circle, area, &mut placed);
+        sort_by_key(&mut placed, |place| place.node);
+        let hosted = HostedNodes { placed, ring: Some((circle.center, ring.size)) };
 
         let figure = Item::fixed(Key::Figure, "figure", bounds, pen, describe(scene, ring, &tokens));
         let mut items = vec![Item { is_solid: false, ..figure }];
         items.extend(draw_inset(ring, circle.center, radius - inset - 4.0, &labels));
         for member in &ring.members {
-            let Some((node, seat)) = scene.node(member.node).zip(seating.seat(member.node)) else { continue };
+            let Some((node, place)) = scene.node(member.node).zip(hosted.get(member.node)) else { continue };
             let mut pen = Pen::default();
-            form.draw(&mut pen, node, member, point(seat.bounds.width, seat.bounds.height));
+            form.draw(&mut pen, node, member, point(place.bounds.width, place.bounds.height));
             // On a ring, the member itself is the knob.
             if super::knob::handles(scene)
                 .any(|it| it.is_hinted && matches!(it.gesture, Gesture::Slide(at, _) if at == node.id))
             {
-                draw_hint(&mut pen, Rect::around(Point::default(), seat.bounds.width, seat.bounds.height));
+                draw_hint(&mut pen, Rect::around(Point::default(), place.bounds.width, place.bounds.height));
             }
             let is_solid = !matches!(form, Form::Dot(_));
-            items.push(Item { is_solid, ..node_item(node, seat.bounds, pen, &member.label) });
+            items.push(Item { is_solid, ..node_item(node, place.bounds, pen, &member.label) });
         }
-        (items, seating)
+        (items, hosted)
     }
 }
 
@@ -480,15 +484,22 @@ fn anchor(member: &RingMember, form: Form) -> Option<u64> {
     member.tokens.first().copied().filter(|_| member.tokens.len() == 1 || matches!(form, Form::Dot(_)))
 }
 
-/// Seats the members that have no single position: in a column if that's all of them and it fits, or else in the
+/// Places the members that have no single position: in a column if that's all of them and it fits, or else in the
 /// free corners around the ring.
-fn seat_aside(ring: &Ring, form: Form, size: Point, circle: Circle, area: Rect, seats: &mut Vec<Seat>) {
+fn place_aside(
+    ring: &Ring,
+    form: Form,
+    size: Point,
+    circle: Circle,
+    area: Rect,
+    placed: &mut Vec<HostedNode>,
+) {
     let (count, x) = (ring.members.len() as f64, circle.center.x - circle.radius - 64.0 - size.x / 2.0);
     let pitch = (area.height / count).min(size.y + 12.0);
-    if seats.is_empty() && pitch >= size.y + 4.0 && x - size.x / 2.0 >= area.x {
+    if placed.is_empty() && pitch >= size.y + 4.0 && x - size.x / 2.0 >= area.x {
         for (index, member) in ring.members.iter().enumerate() {
             let port = point(x, circle.center.y + (index as f64 - (count - 1.0) / 2.0) * pitch);
-            seats.push(Seat { node: member.node, bounds: Rect::around(port, size.x, size.y), port });
+            placed.push(HostedNode { node: member.node, bounds: Rect::around(port, size.x, size.y), port });
         }
         return;
     }
@@ -502,9 +513,9 @@ fn seat_aside(ring: &Ring, form: Form, size: Point, circle: Circle, area: Rect, 
             let y = if corner < 2 { frame.bottom() - down } else { frame.y + down };
             Rect::around(point(x, y), size.x, size.y).kept_inside(area.inflated(-2.0))
         };
-        let is_free = |spot: &Rect| !seats.iter().any(|seat| seat.bounds.inflated(2.0).overlaps(*spot));
+        let is_free = |spot: &Rect| !placed.iter().any(|place| place.bounds.inflated(2.0).overlaps(*spot));
         let bounds = (0..32).map(spot).find(is_free).unwrap_or(spot(0));
-        seats.push(Seat { node: member.node, bounds, port: bounds.center() });
+        placed.push(HostedNode { node: member.node, bounds, port: bounds.center() });
     }
 }
 

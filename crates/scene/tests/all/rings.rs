@@ -15,7 +15,7 @@ fn ring(scene: &mut Scene) -> &mut Ring {
 fn a_point_on_a_member_maps_back_to_its_position() {
     let (staging, scene) = fixtures::hash_ring(&[0, 250, 500, 750], 60);
     let frame = staging.still(&scene, desktop());
-    let position = |id| frame.ring_position(frame.seat(NodeId(id)).unwrap().center());
+    let position = |id| frame.ring_position(frame.hosted_bounds(NodeId(id)).unwrap().center());
     assert_eq!([0, 1, 2, 3].map(position), [0, 250, 500, 750].map(Some));
 }
 
@@ -33,10 +33,10 @@ fn a_hint_circles_the_member_to_drag() {
 fn the_ring_stays_in_place_when_a_member_joins() {
     let (mut staging, mut scene) = fixtures::hash_ring(&[100, 400, 650, 850], 60);
     staging.requirements.include(&scene);
-    let before = staging.still(&scene, phone()).seat(NodeId(0));
+    let before = staging.still(&scene, phone()).hosted_bounds(NodeId(0));
     ring(&mut scene).members[4].tokens = vec![300];
     assert!(!staging.requirements.include(&scene));
-    assert_eq!(staging.still(&scene, phone()).seat(NodeId(0)), before);
+    assert_eq!(staging.still(&scene, phone()).hosted_bounds(NodeId(0)), before);
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn messages_between_members_cross_the_ring() {
     ring(&mut scene).caption.clear();
     fixtures::send(&mut scene, 0, 1, "Handoff", 50);
     let mut frame = staging.still(&scene, desktop());
-    let [top, bottom] = [0, 1].map(|id| frame.seat(NodeId(id)).unwrap().center());
+    let [top, bottom] = [0, 1].map(|id| frame.hosted_bounds(NodeId(id)).unwrap().center());
     assert!(
         item(&mut frame, Key::Message(scene.messages[0].id))
             .bounds
@@ -85,7 +85,7 @@ fn a_network_is_arranged_by_distance_from_its_root() {
     let (staging, scene) = fixtures::overlay(64);
     let Some(Figure::Network(network)) = &scene.figure else { panic!("the figure should be a network") };
     let frame = staging.still(&scene, desktop());
-    let at = |id: u16| -> Point { frame.seat(NodeId(id)).unwrap().center() };
+    let at = |id: u16| -> Point { frame.hosted_bounds(NodeId(id)).unwrap().center() };
     let is_neighbor = |id: &u16| network.links.iter().any(|(ends, _)| ends.contains(&0) && ends.contains(id));
     let mean = |ids: Vec<u16>| ids.iter().map(|&id| at(id).distance(at(0))).sum::<f64>() / ids.len() as f64;
     let (near, far) = (1..64).partition(is_neighbor);
