@@ -4,6 +4,9 @@
 //! its comments and layout. A [`Graph`] is read from it, and [`layout`] places that. A [`remote::Host`] runs it in a
 //! worker, and the snapshots that come back become a [`Verdict`], the dots of [`traffic`] and each component's
 //! [`FailureMark`]. [`comparison`] judges two finished runs.
+//!
+//! The editor uses neither a timeline nor the stage, because a timeline can't hold this much traffic. Its dots are
+//! drawn from measured rates, but each failed request in the picture is a sampled one, with its trace.
 
 mod call;
 pub mod comparison;

@@ -8,6 +8,9 @@
 //! scores back to Canvas or Moodle, and [`gradescope`] to Gradescope.
 //!
 //! The crate does no I/O. The web app and `faultline grade` load the lessons and decide where tasks run.
+//!
+//! The student's page, the grading page and the command all compute a score in the same way: they repeat the draw,
+//! and replay the moves under the puzzle's rules.
 
 mod archive;
 mod assignment;

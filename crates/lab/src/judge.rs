@@ -5,6 +5,9 @@
 //! depends only on the exercise, the code and the variant, and not on the machine or on how the work is sliced.
 //! A watchdog can only make the verdict [`Verdict::Undecided`].
 //!
+//! The verdict comes only from replies and emitted events. The explanation also reads states and messages to find
+//! the faulty call, which it repeats with tracing to find the line.
+//!
 //! ```
 //! use faultline_lab::exercise::builtin;
 //! use faultline_lab::judge::{Verdict, judge};

@@ -1,4 +1,8 @@
 //! The lab's [`Protocol`], which hands each event to a JavaScript handler and carries out its effects.
+//!
+//! A handler takes the node's state as canonical JSON, and returns the new state and a list of effects. The module
+//! is evaluated afresh for every call and the globals are frozen, which makes the handler a pure function. Source
+//! lines, logs and error messages never reach a digest or a fingerprint.
 
 use std::cell::RefCell;
 use std::hash::{Hash, Hasher};

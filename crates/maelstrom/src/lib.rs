@@ -3,6 +3,10 @@
 //! Unlike the rest of Faultline, this crate is native-only and runs in real time, so its runs can't be replayed
 //! exactly or searched.
 //!
+//! It shares only the history checkers with simulated runs. The network, the clients, the services, the nemesis and
+//! the workloads have no clock and do no I/O, so they're tested without processes. A node's output is untrusted:
+//! lines, queues, logs and the journal all have size limits. See `docs/testing-programs.md`.
+//!
 //! [Maelstrom's protocol]: https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md
 
 #![allow(

@@ -1,6 +1,8 @@
 //! Figures, which show state across nodes. Each kind has a module that measures and draws it.
 //!
 //! Most lessons have no figure, so the code is in chunks of its own, behind [`Renderer`].
+//!
+//! A figure isn't part of a world's view. It's computed only if the casting selects one.
 
 mod backdrop;
 mod breaker;

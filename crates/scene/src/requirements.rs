@@ -1,4 +1,8 @@
 //! The room that a run needs, accumulated over its scenes.
+//!
+//! A lesson rehearses a step's runs before it plays them, so there is room for the largest card, the longest
+//! message and every note and handle. If a learner's own run needs more, the requirements grow and the stage is
+//! laid out again.
 
 use faultline_model::{FigureKind, Hue, NodeId, Prominence, SortedMap};
 

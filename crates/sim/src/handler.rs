@@ -1,4 +1,8 @@
 //! Runs protocol handlers and turns their effects into messages, timers and disk writes.
+//!
+//! A handler records its effects in an outbox. Timers take effect immediately. Messages and disk writes keep their
+//! order, and a message sent after `cx.persist` is held until that write is durable. A crash discards pending
+//! writes along with the messages that were waiting for them.
 
 use std::rc::Rc;
 

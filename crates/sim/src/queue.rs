@@ -1,4 +1,7 @@
 //! The event queue, ordered by virtual time with deterministic tiebreaking.
+//!
+//! Ties are broken by link or node instead of by insertion order, so an intervention can't reorder unrelated
+//! events. A canceled entry stays in the queue, and [`crate::System::step`] skips it.
 
 use faultline_model::{NodeId, Time};
 

@@ -5,6 +5,9 @@
 //! setting at which it first misses an objective. [`Node`] is the catalog's `service` protocol, so
 //! [`System::scenario`] and [`System::plan`] also give a run that can be drawn, rewound and shared.
 //!
+//! The protocol's knobs are the file and each path into it, and each instance of a component is a node. Faults are
+//! ordinary actions and measurements are ghost state, so [`simulate`] needs no timeline.
+//!
 //! ```
 //! use faultline_system::{System, simulate};
 //! let system = System::parse(

@@ -3,6 +3,9 @@
 //! A request passes through three stages. [`Workers`] queue it and spend its service time. The node's [`Role`] then
 //! decides what to do with it, which usually means having the [`Caller`] make the component's calls. When those finish,
 //! the role replies.
+//!
+//! A node schedules its own workers and timers, and shows the engine only the earliest timer of each kind. In
+//! lessons and sandboxes it also keeps a short history for the figures. Runs that are only measured turn that off.
 
 mod agenda;
 mod autoscaler;

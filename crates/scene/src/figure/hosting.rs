@@ -1,4 +1,6 @@
 //! The parts shared by the figures that draw nodes themselves: rings and networks.
+//!
+//! These nodes can move during a run, so each frame computes their positions.
 
 use faultline_model::{Card, Figure, Hue, NodeId};
 
