@@ -292,11 +292,6 @@ impl<T: Ord> SortedSet<T> {
         (!self.0.is_empty()).then(|| self.0.remove(0))
     }
 
-    /// Returns `true` if every element of `self` is also in `other`.
-    pub fn is_subset(&self, other: &SortedSet<T>) -> bool {
-        self.iter().all(|value| other.contains(value))
-    }
-
     /// Returns the elements that are in `self` but not in `other`, in ascending order.
     pub fn difference<'a>(&'a self, other: &'a SortedSet<T>) -> impl Iterator<Item = &'a T> {
         self.iter().filter(|value| !other.contains(value))
@@ -383,7 +378,6 @@ mod tests {
             prop_assert_eq!(hash(&set), hash(&reference));
             prop_assert_eq!(format!("{set:?}"), format!("{reference:?}"));
             let other_set: SortedSet<u64> = other_reference.iter().copied().collect();
-            prop_assert_eq!(set.is_subset(&other_set), reference.is_subset(&other_reference));
             prop_assert!(set.difference(&other_set).eq(reference.difference(&other_reference)));
             prop_assert!(set.intersection(&other_set).eq(reference.intersection(&other_reference)));
             prop_assert!(set.iter().eq(&reference) && set.first() == reference.first());

@@ -150,7 +150,7 @@ pub enum Drawing {
         /// The end of the countdown.
         until: Time,
     },
-    /// The node's inbox, behind any entries that the protocol has filled in from its own queue. See [`Cell::queue`].
+    /// The node's inbox, behind any entries that the protocol has filled in from its own queue. The simulator adds it.
     Queue {
         /// The number of entries.
         len: u32,
@@ -318,15 +318,6 @@ impl Cell {
     /// Creates a countdown from `since` to `until` on the node's monotonic clock, with `text` next to it.
     pub fn time_left(label: &str, text: impl ToString, since: Time, until: Time) -> Cell {
         Cell { drawing: Drawing::TimeLeft { since, until }, ..Cell::new(label, text) }
-    }
-
-    /// Creates a cell that shows one dot per message in the node's inbox. Nodes cannot inspect their inbox,
-    /// so the simulator fills in the contents.
-    pub fn queue(label: &str) -> Cell {
-        Cell {
-            drawing: Drawing::Queue { len: 0, expired: 0, lifo: false, hues: vec![] },
-            ..Cell::new(label, 0)
-        }
     }
 
     /// Creates a queue of `count` requests that the node has received and is holding back.

@@ -38,7 +38,8 @@ impl Zipf {
     }
 
     /// Returns the probability of `key`. Keys start at 1.
-    pub fn probability(&self, key: u32) -> f64 {
+    #[cfg(test)]
+    fn probability(&self, key: u32) -> f64 {
         let cumulative = |i: usize| self.cumulative.get(i).copied().unwrap_or(SCALE);
         let previous = (key as usize).checked_sub(2).map_or(0, cumulative);
         (cumulative((key as usize).saturating_sub(1)) - previous) as f64 / SCALE as f64

@@ -3,7 +3,6 @@
 
 use super::{Branch, Timeline};
 use crate::{AnnotationRecord, Measurement};
-use faultline_model::SortedMap;
 
 impl Timeline {
     /// Returns the current branch's measurements from [`Timeline::start`] to the cursor, in event order. This
@@ -43,14 +42,5 @@ impl Timeline {
             next = branch.parent;
         }
         parts.into_iter().rev().flatten()
-    }
-
-    /// Groups [`Timeline::measurements`] by series name.
-    pub fn series(&self) -> SortedMap<&'static str, Vec<&Measurement>> {
-        let mut series = SortedMap::<_, Vec<_>>::new();
-        for measurement in self.measurements() {
-            series.entry(measurement.series).or_default().push(measurement);
-        }
-        series
     }
 }

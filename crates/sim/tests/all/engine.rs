@@ -199,8 +199,6 @@ proptest! {
                 expected.extend_from_slice(run.world_after(event).measurements());
             }
             prop_assert_eq!(run.measurements().cloned().collect::<Vec<_>>(), expected);
-            let by_series: usize = run.series().values().map(Vec::len).sum();
-            prop_assert_eq!(by_series, run.measurements().count());
         }
     }
 
