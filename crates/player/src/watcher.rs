@@ -229,7 +229,7 @@ impl Watcher {
         let interventions = timeline.interventions().iter();
         let in_attempt =
             interventions.filter(|entry| entry.after >= self.start && entry.after < timeline.cursor());
-        let counts = ActionCounts::new(0, timeline.world().now(), in_attempt);
+        let counts = ActionCounts::new(in_attempt);
         GoalCost {
             steps: events.iter().filter(|event| event.kind.is_step()).count() as u32,
             faults: counts.faults(),

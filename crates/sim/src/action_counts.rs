@@ -1,16 +1,12 @@
-//! Running totals of a run's events, time and interventions.
+//! Running totals of a run's interventions.
 
-use faultline_model::{SortedMap, Time};
+use faultline_model::SortedMap;
 
 use crate::{Action, Intervention, Timeline};
 
 /// The totals that goals refer to.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ActionCounts {
-    /// The number of events so far.
-    pub events: u32,
-    /// The elapsed true time.
-    pub time: Time,
     /// The number of interventions per verb.
     by_verb: SortedMap<&'static str, u32>,
     /// The number of interventions that were faults.
@@ -23,16 +19,12 @@ impl ActionCounts {
         let cursor = timeline.cursor();
         let interventions =
             timeline.interventions().iter().take_while(|intervention| intervention.after < cursor);
-        ActionCounts::new(cursor, timeline.world().now(), interventions)
+        ActionCounts::new(interventions)
     }
 
-    /// Returns the totals for a run with the given event count, duration and interventions.
-    pub fn new<'i>(
-        events: u32,
-        time: Time,
-        interventions: impl IntoIterator<Item = &'i Intervention>,
-    ) -> ActionCounts {
-        let mut counts = ActionCounts { events, time, ..ActionCounts::default() };
+    /// Returns the totals for the given interventions.
+    pub fn new<'i>(interventions: impl IntoIterator<Item = &'i Intervention>) -> ActionCounts {
+        let mut counts = ActionCounts::default();
         for intervention in interventions {
             counts.record(&intervention.action);
         }

@@ -80,7 +80,6 @@ impl Position {
 
     /// Tests the goal after an event, as the player does.
     fn observe(&mut self) {
-        (self.counts.events, self.counts.time) = (self.world.event_count(), self.world.now());
         if !self.is_won {
             let moment = Moment::new(&*self.world, &self.counts);
             self.progress.observe(&self.goal, &moment);

@@ -396,7 +396,6 @@ fn action_counts_stop_at_cursor() {
     let counts = ActionCounts::at_cursor(&run);
     assert_eq!((counts.count("crash"), counts.count("drop"), counts.count("invoke")), (2, 1, 1));
     assert_eq!(counts.faults(), 4, "a drop, two crashes and a lost disk");
-    assert_eq!((counts.events, counts.time), (7, run.world().now()));
     run.seek(3);
     assert_eq!(
         (ActionCounts::at_cursor(&run).count("crash"), ActionCounts::at_cursor(&run).faults()),
