@@ -15,7 +15,7 @@ mod scene;
 mod source;
 
 use faultline_model::Duration;
-use faultline_sim::{Predicate, Scenario};
+use faultline_sim::Scenario;
 use serde::{Deserialize, Serialize};
 
 pub use chart::{Chart, ExtraSeries, Statistic, XAxis};
@@ -223,9 +223,6 @@ pub struct Step {
     #[serde(rename = "map")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub summary_labels: Vec<String>,
-    /// The condition that marks the run's outcome. Defaults to the end of the script.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub until: Option<Predicate>,
     /// The annotations that appear on the stage during the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<Note>,

@@ -46,10 +46,7 @@ pub fn prepare_step(lesson: &Lesson, step: usize, overrides: &Settings) -> Resul
         return Ok(PreparedRun { timeline, outcome: None, notes });
     }
     timeline.seek(start);
-    let until = current_step.and_then(|step| step.until.as_ref());
-    let outcome = (end > start).then(|| until.map_or(end, |until| find_outcome(&mut timeline, until, end)));
-    timeline.seek(start);
-    Ok(PreparedRun { timeline, outcome, notes })
+    Ok(PreparedRun { timeline, outcome: (end > start).then_some(end), notes })
 }
 
 /// Prepares the run for `step` without its script, so that no future events are recorded.

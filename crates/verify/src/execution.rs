@@ -170,9 +170,6 @@ pub(super) fn check_step(lesson: &Lesson, index: usize, report: &mut Report) {
     let step = &lesson.steps[index];
     let subject = step_subject(lesson, index);
     report.record(LessonCheck::StepsAreReversible, &subject, check_reversible(lesson, index));
-    if let Some(until) = &step.until {
-        report.record(LessonCheck::StepsAreReversible, &subject, check_until(lesson, index, until));
-    }
     if !step.summary_labels.is_empty() {
         report.record(
             LessonCheck::RunsAreWatchable,
@@ -224,17 +221,11 @@ fn check_dial(lesson: &Lesson, index: usize, dial: &Dial) -> Result<String, Stri
     }
 }
 
-fn execute_stage(lesson: &Lesson, index: usize) -> Result<(Timeline, u32), String> {
+fn check_reversible(lesson: &Lesson, index: usize) -> Result<String, String> {
     let (_, stage) = lesson.stage_at(index).ok_or("neither this step nor an earlier one defines a run")?;
     let mut timeline = start(lesson, &stage.settings)?;
     check_completed(play(&mut timeline, &[&stage.before]))?;
-    let from = timeline.cursor();
     check_completed(play(&mut timeline, &[&stage.script]))?;
-    Ok((timeline, from))
-}
-
-fn check_reversible(lesson: &Lesson, index: usize) -> Result<String, String> {
-    let (mut timeline, _) = execute_stage(lesson, index)?;
     let (length, end) = (timeline.len(), timeline.digest());
     while timeline.step_back() && timeline.cursor() > length.saturating_sub(20) {}
     timeline.seek(0);
@@ -249,16 +240,5 @@ fn check_reversible(lesson: &Lesson, index: usize) -> Result<String, String> {
         Ok(format!("rewound and replayed {length} events"))
     } else {
         Err("replaying produces a different digest".to_owned())
-    }
-}
-
-/// Checks that a step's run reaches its `until` condition.
-fn check_until(lesson: &Lesson, index: usize, until: &faultline_sim::Predicate) -> Result<String, String> {
-    let (mut timeline, from) = execute_stage(lesson, index)?;
-    until.validate(timeline.world()).map_err(|error| error.to_string())?;
-    match first_met(until, &mut timeline, from) {
-        None => Err("the outcome is never reached".to_owned()),
-        Some(event) if event == from => Err("the outcome already holds at the start".to_owned()),
-        Some(event) => Ok(format!("the outcome is reached after event {event}")),
     }
 }

@@ -69,8 +69,7 @@ impl Names<'_> {
         block: &str,
         YamlPosition { path, slot, typed }: &YamlPosition<'a>,
     ) -> Candidates<'a> {
-        let is_script =
-            block != "until" && matches!(path[..], [.., "script" | "solution" | "wrong" | "by"] | ["before"]);
+        let is_script = matches!(path[..], [.., "script" | "solution" | "wrong" | "by"] | ["before"]);
         if is_script && *slot == Slot::Value {
             return self.in_script(typed);
         }

@@ -49,7 +49,6 @@ pub(super) use self::casting::{ClocksName, FigureName, HueName, PartForm, parse_
 pub(super) use self::rules::{ControlForm, PlaygroundForm, RepairForm, RequestForm, TaskForm};
 pub(super) use self::scene::{
     ChartForm, DialForm, FollowUpForm, MapForm, NoteForm, NotesForm, OrderForm, OutcomeForm, OutcomeRuleForm,
-    UntilForm,
 };
 pub(super) use self::values::{KnobsForm, OrderedMap, SpannedMap, SpannedText, SystemForm};
 use crate::lesson::{Arrangement, Panel, Provenance, QuestionKind, QuotedNumber, StepPane, Syllabus, Verb};
@@ -393,7 +392,6 @@ pub fn schema() -> serde_json::Value {
         "front": FrontMatter,
         "stage": StageForm,
         "predict": PredictForm,
-        "until": UntilForm,
         "notes": NotesForm,
         "again": FollowUpForm,
         "dial": DialForm,

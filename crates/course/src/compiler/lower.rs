@@ -314,7 +314,7 @@ impl BlockContext<'_> {
             settings,
             setup: form.before.map(|script| self.script(script)).unwrap_or_default(),
             script: self.script(form.script),
-            notes: self.notes(form.notes),
+            notes: vec![],
             button: form.button,
             continues: form.continues,
             beside: form.beside,

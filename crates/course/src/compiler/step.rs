@@ -3,13 +3,13 @@
 use std::ops::Range;
 
 use super::error::{CompileResult, Diagnostic};
-use super::form::{MapForm, NotesForm, OrderForm, OutcomeForm, StageForm, UntilForm};
+use super::form::{MapForm, NotesForm, OrderForm, OutcomeForm, StageForm};
 use super::lower::{self, BlockContext};
 use super::markdown;
 use super::resolve::Name;
 use crate::lesson::{Casting, OrderingTask, Settings, Stage, Step};
 
-const BLOCK_NAMES: &str = "stage, before, script, predict, until, notes, outcome, again, dial, order, \
+const BLOCK_NAMES: &str = "stage, before, script, predict, notes, outcome, again, dial, order, \
                            task, repair, playground, \
                            chart, map, explain, goal (in a step), summary, quiz, source, variants";
 
@@ -54,11 +54,6 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
         "predict" => {
             fence.reject_duplicate(step.prediction.is_some())?;
             step.prediction = Some(context.prediction(context.parse()?));
-        }
-        "until" => {
-            fence.reject_duplicate(step.until.is_some())?;
-            let UntilForm(until) = context.parse()?;
-            step.until = Some(context.predicate(until));
         }
         "notes" => {
             fence.reject_duplicate(!step.notes.is_empty())?;

@@ -26,7 +26,7 @@ use crate::{Labels, glossary};
 const VALUE_CONTEXT: &str = "value";
 
 /// The keys of a lesson's JSON under which value entries apply.
-const VALUE_KEYS: [&str; 23] = [
+const VALUE_KEYS: [&str; 22] = [
     "at",
     "before",
     "by",
@@ -46,7 +46,6 @@ const VALUE_KEYS: [&str; 23] = [
     "solution",
     "targets",
     "tiers",
-    "until",
     "values",
     "when",
     "wrong",

@@ -61,7 +61,6 @@ fn lesson() -> Lesson {
     let first = Step {
         stage: Some(Stage { script: "run until leader\nrun 200ms".to_owned(), ..Stage::default() }),
         prediction: Some(prediction),
-        until: Some(leaders(1)),
         notes: vec![note(leaders(1), "Two of three are enough.")],
         ..step("Ask")
     };

@@ -181,7 +181,7 @@ fn errors_have_location_and_suggestion() {
         ("## One\n\n```scrip\nrun 5s\n```\n", "a.md:15:1:", "the blocks are: stage"),
         ("## One\n\n```script\nrun 5s\ncrush S2\n```\n", "a.md:17:1:", "crash"),
         ("## One\n\n```stage\nnods: 3\n```\n", "a.md:16:1:", "nodes"),
-        ("## One\n\n```until\n{ rolle: leader }\n```\n", "a.md:16:", "role"),
+        ("## One\n\n```outcome\n- { when: { rolle: leader }, says: A }\n```\n", "a.md:16:", "role"),
         (
             "## One\n\n```predict\nquestion: Q\noptions:\n  - text: A\n    feedback: B\n```\n",
             "a.md:17:1:",
@@ -363,8 +363,8 @@ fn schema_covers_every_block() {
     let schema = schema();
     let blocks: Vec<&String> = schema.as_object().unwrap().keys().collect();
     for block in [
-        "front", "stage", "predict", "until", "notes", "again", "dial", "goal", "quiz", "source", "outcome",
-        "task", "summary",
+        "front", "stage", "predict", "notes", "again", "dial", "goal", "quiz", "source", "outcome", "task",
+        "summary",
     ] {
         assert!(blocks.iter().any(|name| *name == block), "{block}");
     }

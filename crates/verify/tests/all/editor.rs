@@ -204,7 +204,7 @@ fn completion_follows_the_schema_and_the_protocol() {
         (in_step("```outcome\n- { when: { all: [{ role: l"), "l", "leader"),
         (in_step("```outcome\n- { when: { not: { quiet: true } }, tone: "), "", "warn"),
         (in_step("```outcome\n- { says: \"Term: {lea"), "lea", "leader.term"),
-        (in_step("```until\nany:\n  - violated: "), "", "election-safety"),
+        (in_step("```goal\npredicate:\n  any:\n    - violated: "), "", "election-safety"),
     ] {
         let (replaced, entries) = complete(&valid, &text);
         assert!(
@@ -236,8 +236,8 @@ fn block_skeletons_compile() {
         format!("```{head}{filled}\n\n").replace("at: node", "at: S1")
     };
     let step = [
-        "stage", "before", "script", "explain", "predict", "outcome", "notes", "until", "again", "dial",
-        "task", "goal",
+        "stage", "before", "script", "explain", "predict", "outcome", "notes", "again", "dial", "task",
+        "goal",
     ];
     let sections = [("Summary", "summary"), ("Quiz", "quiz"), ("Sources", "source")];
     let rest = sections.map(|(title, block)| format!("## {title}\n\n{}", skeleton(block)));

@@ -137,7 +137,7 @@ fn each_check_catches_its_defect() {
             goal(lesson).wrong_path = goal(lesson).solution.clone();
         }),
         (LessonCheck::StepsAreReversible, Some(0), |lesson| {
-            lesson.steps[0].until = Some(Predicate::Violated("election-safety".to_owned()));
+            lesson.steps[0].stage.as_mut().unwrap().script = "expect violated election-safety".to_owned();
         }),
         (LessonCheck::SizesAreWithinLimits, None, |lesson| {
             lesson.steps[0].prose.push(Block::Paragraph(vec![Inline::Text("word ".repeat(56))]));

@@ -8,11 +8,6 @@ use serde::Deserialize;
 use super::{OrderedMap, SpannedText};
 use crate::lesson::{Statistic, XAxis};
 
-/// The `until` block: the condition that marks the run's outcome. Defaults to the end of the script.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(transparent)]
-pub(in crate::compiler) struct UntilForm(pub Predicate);
-
 /// The `notes` block: annotations that appear on the stage during the run.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(transparent)]
@@ -39,9 +34,6 @@ run_form! {
         pub before: Option<SpannedText>,
         /// The script that the learner watches.
         pub script: SpannedText,
-        /// The annotations for this run.
-        #[serde(default)]
-        pub notes: Vec<NoteForm>,
         /// The label of the button that starts the run.
         #[serde(default)]
         pub button: String,

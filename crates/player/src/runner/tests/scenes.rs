@@ -6,16 +6,10 @@ use super::*;
 fn prepared_run_is_rewound_and_knows_its_outcome() {
     let prepared = prepare_step(&lesson(), 0, &Settings::default()).unwrap();
     assert_eq!((prepared.timeline.cursor(), prepared.notes.len()), (0, 1));
-    let outcome = prepared.outcome.unwrap();
-    assert!(outcome > 0 && outcome < prepared.timeline.len(), "the script continues past the outcome");
+    assert_eq!(prepared.outcome, Some(prepared.timeline.len()));
     assert_eq!(prepare_step(&lesson(), 1, &Settings::default()).unwrap().outcome, None);
     let reseeded = prepare_step(&lesson(), 0, &Settings { seed: Some(8), ..Settings::default() }).unwrap();
     assert_ne!(reseeded.timeline.events(), prepared.timeline.events(), "the seed can be overridden");
-
-    let mut lesson = lesson();
-    lesson.steps[0].until = None;
-    let full = prepare_step(&lesson, 0, &Settings::default()).unwrap();
-    assert_eq!(full.outcome, Some(full.timeline.len()), "without `until`, the outcome is the end");
 }
 
 #[test]

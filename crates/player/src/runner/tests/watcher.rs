@@ -37,7 +37,7 @@ fn goals_within(watcher: &mut Watcher, timeline: &mut Timeline, events: u32) -> 
 
 #[test]
 fn notes_fire_once() {
-    let outcome = prepare_step(&lesson(), 0, &Settings::default()).unwrap().outcome;
+    let elected = find_outcome(&mut watch_step(0).0, &leaders(1), u32::MAX);
     let (mut timeline, mut watcher) = watch_step(0);
     let mut notes = vec![];
     while timeline.cursor() < timeline.len() {
@@ -45,7 +45,7 @@ fn notes_fire_once() {
         let report = watcher.observe(&timeline);
         notes.extend(report.notes.iter().map(|&note| (note, timeline.cursor())));
     }
-    assert_eq!(notes, [(0, outcome.unwrap())]);
+    assert_eq!(notes, [(0, elected)]);
 }
 
 #[test]
