@@ -111,7 +111,7 @@ impl Protocol for Node {
         let require = Property::<Node>::always;
         vec![
             require(
-                "accounted",
+                "request-conservation",
                 "Every request is counted as pending, succeeded or failed",
                 "Kleinrock 1975, ch. 1",
                 check_accounting,

@@ -34,7 +34,7 @@ fn bounds(faults: u8) -> Bounds {
 
 #[test]
 fn unverified_pieces_can_be_forged() {
-    assert_eq!(expect_violation(&swarm_with_liar("off"), "pieces-genuine", bounds(0)).steps, 6);
+    assert_eq!(expect_violation(&swarm_with_liar("off"), "piece-integrity", bounds(0)).steps, 6);
 }
 
 #[test]

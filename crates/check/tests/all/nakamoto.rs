@@ -34,7 +34,7 @@ fn compare(knob: &str, values: [&str; 2], property: &str, operations: Operations
 #[test]
 fn blocks_must_prove_work() {
     let concurrent = ["Attacker: forge", "Attacker: publish", "M1: mine"];
-    assert_eq!(compare("check-work", ["off", "on"], "proven-work", (&[], &concurrent)), 3);
+    assert_eq!(compare("check-work", ["off", "on"], "valid-proof-of-work", (&[], &concurrent)), 3);
 }
 
 #[test]

@@ -6,17 +6,14 @@ use super::{BitTorrent, Global, Peer};
 
 pub(super) fn all() -> Vec<Property<BitTorrent>> {
     vec![
-        Property::always(
-            "pieces-genuine",
-            "No peer stores a fake piece",
-            "Cohen §2.2",
-            |global| match swarm(global).find(|(_, peer, _)| !peer.file.fakes().is_empty()) {
+        Property::always("piece-integrity", "No peer stores a fake piece", "Cohen §2.2", |global| {
+            match swarm(global).find(|(_, peer, _)| !peer.file.fakes().is_empty()) {
                 Some((node, ..)) => {
                     violation(tr!("{peer} has stored a fake piece", peer = global.name(node)), &[node])
                 }
                 None => Ok(()),
-            },
-        ),
+            }
+        }),
         Property::eventually("downloads-finish", "Every download finishes", "Cohen §2.4", |global| {
             match swarm(global).find(|(_, peer, is_up)| *is_up && !peer.missing().is_empty()) {
                 Some((node, ..)) => {

@@ -20,7 +20,7 @@ pub(super) fn all() -> Vec<Property<Nakamoto>> {
             check_single_spend,
         ),
         Property::always(
-            "proven-work",
+            "valid-proof-of-work",
             "Every block in an honest node's chain has a proof of work",
             "Nakamoto §4",
             check_proven_work,

@@ -20,7 +20,7 @@ pub struct Probe {
 impl Swim {
     pub(super) fn start(cx: &mut Ctx<'_>) -> Swim {
         let knobs = cx.params();
-        if !knobs.by_hand {
+        if !knobs.manual_pings {
             cx.set_timer(Timer::Period, knobs.period);
         }
         if knobs.detector == Detector::AllToAll {

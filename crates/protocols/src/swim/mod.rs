@@ -63,7 +63,7 @@ params! {
         /// Failure detector: SWIM or all-to-all heartbeats.
         "detector" detector: Detector = Detector::Swim, KnobKind::Choice { options: Detector::OPTIONS };
         /// Whether members ping only when they're told to, instead of once per period.
-        "by-hand" by_hand: bool = false, KnobKind::Flag;
+        "manual-pings" manual_pings: bool = false, KnobKind::Flag;
         /// Length T of a protocol period.
         "period" period: Duration = Duration::secs(1), DURATION_RANGE;
         /// Time to wait for a direct ack before trying indirect pings.
@@ -161,7 +161,7 @@ impl Protocol for Swim {
     const LIVE_KNOBS: &'static [&'static str] = &["helpers", "suspicion"];
 
     fn accepts_admin_operations(knobs: &Knobs) -> bool {
-        knobs.by_hand
+        knobs.manual_pings
     }
 
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> Self {
