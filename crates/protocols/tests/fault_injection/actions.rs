@@ -7,7 +7,7 @@ use faultline_catalog::KnobInfo;
 use faultline_model::{Bandwidth, Cast, Clock, Correction, Duration, Kind, Latency, MsgId, NodeId};
 use faultline_sim::{Action, AnyWorld, Disk, Pace, Run, Scenario, Status, Workload};
 
-use crate::claims::Fault;
+use crate::claims::Hazard;
 use crate::random::Random;
 
 /// Picks the arguments of an action. Its methods return `None` if the world has no suitable target.
@@ -233,8 +233,8 @@ impl Picker<'_> {
 }
 
 /// Returns the assumptions that `action` would break in `world`.
-pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Fault> {
-    let operation = |text: &str| Fault::Operation(text.split(' ').next().unwrap_or_default().to_owned());
+pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Hazard> {
+    let operation = |text: &str| Hazard::Operation(text.split(' ').next().unwrap_or_default().to_owned());
     match action {
         Action::Invoke(_, text) => vec![operation(text)],
         Action::Workload(_) => {
@@ -246,44 +246,44 @@ pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Fault> {
         | Action::Partition(_)
         | Action::SetLoss(..)
         | Action::DropAll(..) => {
-            vec![Fault::Loss]
+            vec![Hazard::Loss]
         }
-        Action::Duplicate(_) | Action::SetDuplication(..) => vec![Fault::Duplication],
-        Action::Deliver(_) | Action::SetFifo(..) => vec![Fault::Reordering],
-        Action::Delay(..) | Action::Catch(_) => vec![Fault::Delay, Fault::Reordering],
-        Action::Tune(..) => vec![Fault::LiveChange],
+        Action::Duplicate(_) | Action::SetDuplication(..) => vec![Hazard::Duplication],
+        Action::Deliver(_) | Action::SetFifo(..) => vec![Hazard::Reordering],
+        Action::Delay(..) | Action::Catch(_) => vec![Hazard::Delay, Hazard::Reordering],
+        Action::Tune(..) => vec![Hazard::LiveChange],
         Action::Latency(..)
         | Action::Bandwidth(..)
         | Action::Hold(..)
         | Action::Pause(_)
-        | Action::Slow(..) => vec![Fault::Delay],
-        Action::DiskLatency(..) | Action::DiskSlow(..) | Action::DiskFull(..) => vec![Fault::Delay],
+        | Action::Slow(..) => vec![Hazard::Delay],
+        Action::DiskLatency(..) | Action::DiskSlow(..) | Action::DiskFull(..) => vec![Hazard::Delay],
         // A timer that fires early is a clock that runs fast.
         Action::Fire(..) | Action::Drift(..) | Action::SyncClock(.., Correction::Slew) => {
-            vec![Fault::ClockDrift]
+            vec![Hazard::ClockDrift]
         }
         Action::Skew(..) | Action::JumpClock(..) | Action::SyncClock(.., Correction::Step) => {
-            vec![Fault::ClockJump]
+            vec![Hazard::ClockJump]
         }
         Action::Crash(node) | Action::Kill(node) => {
-            let mut faults = vec![Fault::Crash, Fault::CrashOf(world.cast().role(*node))];
+            let mut faults = vec![Hazard::Crash, Hazard::CrashOf(world.cast().role(*node))];
             let same_role: Vec<NodeId> = world.cast().of_role(world.cast().role(*node)).collect();
             let is_down =
                 |&&other: &&NodeId| world.node(other).is_some_and(|view| view.status == Status::Down);
             if world.cast().kind(*node) == Kind::Server
                 && 2 * (same_role.iter().filter(is_down).count() + 1) >= same_role.len()
             {
-                faults.push(Fault::MajorityDown);
+                faults.push(Hazard::MajorityDown);
             }
             faults
         }
-        Action::Restart(_, Disk::Kept) => vec![Fault::Restart],
+        Action::Restart(_, Disk::Kept) => vec![Hazard::Restart],
         Action::Restart(node, Disk::Empty) => {
-            vec![Fault::Restart, Fault::DiskLossOf(world.cast().role(*node))]
+            vec![Hazard::Restart, Hazard::DiskLossOf(world.cast().role(*node))]
         }
-        Action::Corrupt(node) => vec![Fault::DiskLossOf(world.cast().role(*node))],
-        Action::MakeByzantine(..) => vec![Fault::Byzantine],
-        Action::AddNode | Action::Remove(_) => vec![Fault::Membership],
+        Action::Corrupt(node) => vec![Hazard::DiskLossOf(world.cast().role(*node))],
+        Action::MakeByzantine(..) => vec![Hazard::Byzantine],
+        Action::AddNode | Action::Remove(_) => vec![Hazard::Membership],
         Action::Sync(_)
         | Action::ProcessNext(_)
         | Action::IssueNextRequest(_)

@@ -20,9 +20,9 @@ pub const MUTANTS: [(&str, &str, &str); 6] = [
 /// A protocol that stops serving requests after enough crashes, even if every node restarts.
 pub const NEVER_RECOVERS: &str = "chain-replication";
 
-/// A kind of fault that a claim may exclude. Each kind is documented in `docs/testing.md`.
+/// A fault or other condition that a claim may exclude. Each kind is documented in `docs/testing.md`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Fault {
+pub enum Hazard {
     Loss,
     Duplication,
     Reordering,
@@ -45,26 +45,26 @@ pub enum Fault {
     LiveChange,
 }
 
-impl Fault {
-    fn parse(text: &'static str) -> Fault {
+impl Hazard {
+    fn parse(text: &'static str) -> Hazard {
         match text.split_once(' ').unwrap_or((text, "")) {
-            ("loss", "") => Fault::Loss,
-            ("duplication", "") => Fault::Duplication,
-            ("reordering", "") => Fault::Reordering,
-            ("delay", "") => Fault::Delay,
-            ("clock-jump", "") => Fault::ClockJump,
-            ("clock-drift", "") => Fault::ClockDrift,
-            ("crash", "") => Fault::Crash,
-            ("crash", role) => Fault::CrashOf(role),
-            ("majority-down", "") => Fault::MajorityDown,
-            ("all-failed", "") => Fault::FailedOneIn(1),
-            ("majority-failed", "") => Fault::FailedOneIn(2),
-            ("third-failed", "") => Fault::FailedOneIn(3),
-            ("restart", "") => Fault::Restart,
-            ("disk-loss", role) if !role.is_empty() => Fault::DiskLossOf(role),
-            ("membership", "") => Fault::Membership,
-            ("tuning", "") => Fault::Tuning,
-            ("operation", name) => Fault::Operation(name.to_owned()),
+            ("loss", "") => Hazard::Loss,
+            ("duplication", "") => Hazard::Duplication,
+            ("reordering", "") => Hazard::Reordering,
+            ("delay", "") => Hazard::Delay,
+            ("clock-jump", "") => Hazard::ClockJump,
+            ("clock-drift", "") => Hazard::ClockDrift,
+            ("crash", "") => Hazard::Crash,
+            ("crash", role) => Hazard::CrashOf(role),
+            ("majority-down", "") => Hazard::MajorityDown,
+            ("all-failed", "") => Hazard::FailedOneIn(1),
+            ("majority-failed", "") => Hazard::FailedOneIn(2),
+            ("third-failed", "") => Hazard::FailedOneIn(3),
+            ("restart", "") => Hazard::Restart,
+            ("disk-loss", role) if !role.is_empty() => Hazard::DiskLossOf(role),
+            ("membership", "") => Hazard::Membership,
+            ("tuning", "") => Hazard::Tuning,
+            ("operation", name) => Hazard::Operation(name.to_owned()),
             _ => panic!("unknown fault `{text}`"),
         }
     }
@@ -93,14 +93,14 @@ impl fmt::Display for Goal {
 #[derive(Clone, Debug)]
 pub struct Claim {
     pub goal: Goal,
-    pub excluded: BTreeSet<Fault>,
+    pub excluded: BTreeSet<Hazard>,
     /// The allowed values of each restricted knob.
     pub knobs: BTreeMap<&'static str, Vec<&'static str>>,
     /// Pairs of knob settings. The first is required whenever the second is in effect.
     pub conditional: Vec<[(&'static str, &'static str); 2]>,
     /// Faults that are excluded only if a condition holds when the goal fails: that an observable has the given
     /// value (`true`), or that it doesn't.
-    pub excluded_if: Vec<(Fault, Observable, bool)>,
+    pub excluded_if: Vec<(Hazard, Observable, bool)>,
     pub min_nodes: u16,
     pub max_nodes: u16,
     /// Whether the goal must be met even if crashed nodes stay down and cut links stay cut.
@@ -114,9 +114,9 @@ impl Claim {
     /// Liveness and progress also assume default timing.
     pub fn strict(goal: Goal, info: &ProtocolInfo) -> Claim {
         let rules = info.knobs.iter().filter(|entry| matches!(entry.knob.kind, KnobKind::Rule { .. }));
-        let mut excluded = BTreeSet::from([Fault::Byzantine, Fault::LiveChange]);
+        let mut excluded = BTreeSet::from([Hazard::Byzantine, Hazard::LiveChange]);
         if !matches!(goal, Goal::Safety(_)) {
-            excluded.insert(Fault::Tuning);
+            excluded.insert(Hazard::Tuning);
         }
         let knobs = rules.map(|entry| (entry.knob.name, vec!["on"])).collect();
         Claim {
@@ -147,9 +147,9 @@ impl Claim {
             let (name, value) = condition.split_once("= ").expect("`observable = value`");
             let (name, is_equal) =
                 name.strip_suffix(" !").map_or((name.trim_end(), true), |name| (name, false));
-            self.excluded_if.push((Fault::parse(fault), Observable::new(name, value), is_equal));
+            self.excluded_if.push((Hazard::parse(fault), Observable::new(name, value), is_equal));
         } else if let Some(fault) = fault {
-            self.excluded.insert(Fault::parse(fault));
+            self.excluded.insert(Hazard::parse(fault));
         } else if assumption == "despite permanent faults" {
             self.despite_permanent_faults = true;
         } else if let Some(role) = assumption.strip_prefix("despite a cut between two of ") {
@@ -166,7 +166,7 @@ impl Claim {
         }
     }
 
-    pub fn tolerates(&self, faults: &[Fault]) -> bool {
+    pub fn tolerates(&self, faults: &[Hazard]) -> bool {
         !faults.iter().any(|fault| self.excluded.contains(fault))
     }
 
@@ -177,9 +177,9 @@ impl Claim {
         }
         let mut faults = match (knob.environment, knob.knob.name, value) {
             (_, _, "0%") => vec![],
-            (true, "loss", _) => vec![Fault::Loss],
-            (true, "duplication", _) => vec![Fault::Duplication],
-            (true, "fifo", "off") => vec![Fault::Reordering],
+            (true, "loss", _) => vec![Hazard::Loss],
+            (true, "duplication", _) => vec![Hazard::Duplication],
+            (true, "fifo", "off") => vec![Hazard::Reordering],
             _ => vec![],
         };
         let is_timing = matches!(
@@ -187,7 +187,7 @@ impl Claim {
             KnobKind::Duration { .. } | KnobKind::Latency | KnobKind::Bandwidth | KnobKind::Probability
         );
         if is_timing && value != knob.default {
-            faults.push(Fault::Tuning);
+            faults.push(Hazard::Tuning);
         }
         self.tolerates(&faults)
     }
@@ -263,7 +263,7 @@ impl Spec {
             }
         }
         assert!(
-            reads_time_of_day || claims.iter().all(|claim| claim.tolerates(&[Fault::ClockJump])),
+            reads_time_of_day || claims.iter().all(|claim| claim.tolerates(&[Hazard::ClockJump])),
             "{slug} excludes clock jumps, but cites no source that relies on the time of day"
         );
         Spec { info, claims, probe, reads_time_of_day }

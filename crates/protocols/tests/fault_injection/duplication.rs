@@ -10,7 +10,7 @@ use faultline_sim::{Action, AnyWorld, Disk, EventKind, describe_action};
 
 use crate::actions::{Picker, repair};
 use crate::case::{Case, Step};
-use crate::claims::{Claim, Fault, Goal, Spec};
+use crate::claims::{Claim, Goal, Hazard, Spec};
 use crate::random::Random;
 use crate::run::EVENTS_PER_STEP;
 use crate::shrink::shrink;
@@ -29,7 +29,7 @@ const SETTLE: (Duration, u32) = (Duration::secs(20), 1_500);
 /// Returns a script for the first run in which duplicates multiply, if there is one.
 pub fn failures(spec: &Spec) -> Vec<String> {
     let mut claim = Claim::strict(Goal::Progress, &spec.info);
-    claim.excluded.insert(Fault::Duplication);
+    claim.excluded.insert(Hazard::Duplication);
     let mut cases = crate::seeds().step_by(4).map(|seed| Case::within(spec, Some(&claim), seed));
     let multiplies = |case: &Case| Baseline::record(case).is_exceeded(case);
     let Some(case) = cases.find(multiplies).map(|case| shrink(case, multiplies)) else { return vec![] };

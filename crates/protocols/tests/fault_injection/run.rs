@@ -12,7 +12,7 @@ use faultline_sim::{Action, AnyWorld, Disk, Event, Scenario, Status, describe_ac
 
 use crate::actions::{Picker, current_nodes, faults, repair};
 use crate::case::{Case, Step};
-use crate::claims::{Claim, Fault, Goal, Spec};
+use crate::claims::{Claim, Goal, Hazard, Spec};
 use crate::random::Random;
 use crate::shrink::shrink;
 
@@ -166,7 +166,7 @@ struct Runner<'a> {
     /// The actions that end the faults injected so far.
     repairs: Vec<Action>,
     /// The kinds of fault injected so far.
-    injected: BTreeSet<Fault>,
+    injected: BTreeSet<Hazard>,
     /// The nodes that have crashed so far, whether or not they have restarted.
     crashed: BTreeSet<NodeId>,
     /// A copy of the world that gets every action except clock jumps, from the first jump on.
@@ -234,7 +234,7 @@ impl<'a> Runner<'a> {
         let node = self.picker(seed).node_by_role();
         let (crash, restart) = (Action::Crash(node), Action::Restart(node, Disk::Empty));
         let mut faults = [&crash, &restart].map(|action| self.faults(action)).concat();
-        faults.retain(|fault| !(is_exempt && matches!(fault, Fault::DiskLossOf(_))));
+        faults.retain(|fault| !(is_exempt && matches!(fault, Hazard::DiskLossOf(_))));
         if self.target.is_none_or(|claim| claim.tolerates(&faults)) && self.force(&crash, &faults)? {
             self.outcome.restarted_role = Some(self.world.cast().role(node));
             self.run_until(downtime, RECOVERY_EVENTS, |_| false)?;
@@ -255,7 +255,7 @@ impl<'a> Runner<'a> {
     }
 
     /// Returns the assumptions that `action` would break, given the run so far.
-    fn faults(&self, action: &Action) -> Vec<Fault> {
+    fn faults(&self, action: &Action) -> Vec<Hazard> {
         let (cast, mut faults) = (self.world.cast(), faults(action, self.world.as_ref()));
         if let Action::Crash(node) | Action::Kill(node) = action {
             let servers: Vec<NodeId> =
@@ -263,7 +263,7 @@ impl<'a> Runner<'a> {
             let has_failed =
                 |id: &&NodeId| *id == node || self.crashed.contains(id) || cast.role(**id) == "traitor";
             let failed = servers.iter().filter(has_failed).count();
-            faults.extend((1..=3).filter(|one_in| one_in * failed >= servers.len()).map(Fault::FailedOneIn));
+            faults.extend((1..=3).filter(|one_in| one_in * failed >= servers.len()).map(Hazard::FailedOneIn));
         }
         faults
     }
@@ -278,11 +278,11 @@ impl<'a> Runner<'a> {
     }
 
     /// Applies an action, unless the engine refuses it, and drops the claims that don't tolerate `faults`.
-    fn force(&mut self, action: &Action, faults: &[Fault]) -> Result<bool, Failure> {
+    fn force(&mut self, action: &Action, faults: &[Hazard]) -> Result<bool, Failure> {
         // Record the line first, so that the script includes it even if the action panics.
         let before = (self.outcome.lines.clone(), self.outcome.unrecorded_events);
         self.outcome.record(|| describe_action(action, self.world.as_ref()).expect("its target exists"));
-        let is_jump = faults.contains(&Fault::ClockJump);
+        let is_jump = faults.contains(&Hazard::ClockJump);
         if matches!(action, Action::SyncClock(.., Correction::Slew)) {
             (self.is_comparable, self.without_jumps) = (false, None);
         } else if is_jump && self.is_comparable && self.without_jumps.is_none() {
@@ -407,7 +407,7 @@ impl<'a> Runner<'a> {
 
     /// Stops checking a claim, and returns `true`, if one of its conditional assumptions turns out not to have held.
     fn drop_if_excluded(&mut self, claim: &Claim) -> bool {
-        let applies = |(fault, observable, is_equal): &(Fault, Observable, bool)| {
+        let applies = |(fault, observable, is_equal): &(Hazard, Observable, bool)| {
             self.injected.contains(fault) && self.world.observables().contains(observable) == *is_equal
         };
         let is_excluded = claim.excluded_if.iter().any(applies);
