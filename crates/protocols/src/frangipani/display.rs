@@ -165,7 +165,6 @@ impl ProtocolDisplay for Frangipani {
     }
 
     /// Returns the observables. Directories read like `essay:old`, and `w1` is the first workstation.
-    /// `w1.lock` is the mode in which it holds the lock on `todo/`.
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let contents = |block: &Block| listing(block, |file, value| format!("{file}:{value}"));
         let mut observables = vec![];

@@ -100,7 +100,7 @@ impl ProtocolDisplay for Paxos {
     /// - `chosen.count`, the number of distinct values chosen
     /// - `chosen.value` and `chosen.ballot`, from the lowest ballot that chose a value
     /// - `a1.promised` and `a1.accepted` (the value), for each acceptor
-    /// - `p1.promises` (their number) and `p1.proposal`, for each proposer's current ballot
+    /// - `p1.proposal`, for each proposer's current ballot
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let value = |name: &str, value: Option<&Symbol>| Observable::new(name, value.map_or("none", |it| it));
         let values: SortedSet<Symbol> = chosen_votes(global).map(|(vote, _)| vote.value.clone()).collect();

@@ -126,7 +126,7 @@ impl ProtocolDisplay for Raft {
     /// - `log.stuck`, whether a leader's log ends in an uncommitted entry from an earlier term that a majority stores
     /// - `log.overwritten`, the number of servers that have had to replace an entry, and `log.lost`, a committed entry
     ///   that one of them replaced
-    /// - `s1.term`, `s1.last-index`, `s1.last-term`, `s1.last-entry` and `s1.overwritten` (the entry that it most
+    /// - `s1.term`, `s1.last-index`, `s1.last-entry` and `s1.overwritten` (the entry that it most
     ///   recently had to replace), for each server
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let elected = global.ghost.leaders.last_key_value();
