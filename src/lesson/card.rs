@@ -90,7 +90,7 @@ fn TrialButton(player: LessonPlayer, index: usize, label: &'static str) -> impl 
     };
     let back = move |event: MouseEvent| {
         keep_focus(&event);
-        player.send(QuestionInput::CloseTrial);
+        player.send(QuestionInput::ShowOwnRun);
     };
     move || {
         let Some((failure, summary)) = result.get() else {

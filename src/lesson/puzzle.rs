@@ -211,7 +211,7 @@ fn result(player: LessonPlayer) -> View {
             {attack.filter(|_| is_puzzle_page()).map(|moves| sharing(player, &moves))}
             {tally}
             <p class="puzzle-links">
-                <button type="button" class="btn quiet" on:click=move |_| player.send(Navigation::Open(0))>{tr!("Play again")}</button>
+                <button type="button" class="btn quiet" on:click=move |_| player.send(Navigation::GoTo(0))>{tr!("Play again")}</button>
                 <a href="puzzles/">{tr!("Map of puzzles")}</a>
                 {lesson_link(puzzle)}
             </p>

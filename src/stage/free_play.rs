@@ -2,7 +2,7 @@
 
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::{FaultMove, Rules, TimerHandle};
-use faultline_player::hands::{Hands, Intent, Offer};
+use faultline_player::gestures::{GestureRecognizer, Intent, Offer};
 use faultline_player::{Input, Touch};
 use faultline_scene::{Gesture, Handle, Overlay, Target};
 use faultline_sim::Timeline;
@@ -25,7 +25,7 @@ pub struct FreePlay {
     effects: StageEffects,
     /// Selects the kinds of timer that the learner may let run out.
     has_ring: fn(&str) -> bool,
-    hands: RwSignal<Hands>,
+    gestures: RwSignal<GestureRecognizer>,
 }
 
 impl FreePlay {
@@ -38,7 +38,7 @@ impl FreePlay {
             editor: use_editor(),
             effects: use_stage_effects(),
             has_ring,
-            hands: RwSignal::new(Hands::default()),
+            gestures: RwSignal::new(GestureRecognizer::default()),
         }
     }
 
@@ -66,7 +66,7 @@ impl FreePlay {
     pub fn overlay(self) -> Overlay {
         let handles = self.run.with_timeline(|timeline| self.handles(timeline)).unwrap_or_default();
         let mut overlay = Overlay { handles, ..Overlay::default() };
-        self.hands.get().draw(&mut overlay);
+        self.gestures.get().draw(&mut overlay);
         overlay
     }
 
@@ -90,9 +90,9 @@ impl FreePlay {
             return false;
         };
         let offer = Offer { rules: Some(&rules), moves, ..Offer::default() };
-        let mut hands = self.hands.get_untracked();
-        let intent = hands.interpret(touch, &offer, &untrack(|| self.run.cast()));
-        self.hands.set(hands);
+        let mut gestures = self.gestures.get_untracked();
+        let intent = gestures.interpret(touch, &offer, &untrack(|| self.run.cast()));
+        self.gestures.set(gestures);
         match intent {
             Intent::Move(chosen) => self.make(chosen, &rules),
             Intent::Remark(target, text) => self.effects.show_remark(target, text),

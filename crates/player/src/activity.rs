@@ -1,7 +1,10 @@
-//! The things that a learner can do in a step, each a state machine with only its own state.
+//! The things that a learner can do in a step, each a small state machine.
 //!
 //! A step may begin with a prediction and a script to watch. After those, it has at most one activity. To add a kind,
-//! give it a module here and a variant of [`Activity`], whose methods only choose the machine that responds.
+//! give it a module here and a variant of [`Activity`].
+//!
+//! A machine owns the state that only its kind needs. It reads two shared facts from the context: the step's [`Phase`],
+//! and the [`RunId`], since a follow-up, a trial or a linked run can take the stage in any step.
 
 mod dial;
 mod hints;
@@ -24,7 +27,7 @@ pub use self::playground::PlaygroundState;
 pub use self::repair::RepairState;
 pub use self::task::{TaskState, Win};
 use crate::context::Context;
-use crate::hands::{Offer, message_of};
+use crate::gestures::{Offer, message_of};
 use crate::runner::Phase;
 use crate::task::Inquiry;
 use crate::{Input, PrimaryAction, Result, RunId, WatchReport};
@@ -98,7 +101,7 @@ impl Activity {
         }
     }
 
-    /// Handles an input from the text pane or the search.
+    /// Handles an input from the text pane or the search, or a tick or a seek that playback has already seen.
     pub(crate) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
         match (self, input) {
             (Activity::Dial(dial), Input::Dial(input)) => dial.update(input, cx),

@@ -6,9 +6,8 @@ use faultline_course::{Lesson, Settings, Step, plain_text};
 use faultline_sim::Timeline;
 
 use crate::pacing::{Pacing, PlaybackMode};
-use crate::playback::Animation;
 use crate::prepare::{PreparedRun, prepare_attempt, prepare_step};
-use crate::room::Reservations;
+use crate::reservations::Reservations;
 use crate::runner::{LessonRunner, Phase};
 use crate::{Command, Feedback, Playback, PlottedRun, Result, RunId};
 
@@ -26,7 +25,7 @@ pub(crate) struct Context {
     pub run: Option<Playback>,
     /// Whether the page shows only the stage, so that the learner can't answer or press the main button.
     pub is_demonstrating: bool,
-    pub room: Reservations,
+    pub reservations: Reservations,
     pub plotted: Vec<PlottedRun>,
     /// The commands that the current update has produced.
     pub commands: Vec<Command>,
@@ -40,7 +39,7 @@ impl Context {
             overrides,
             run: None,
             is_demonstrating: false,
-            room: Reservations::default(),
+            reservations: Reservations::default(),
             plotted: vec![],
             commands: vec![],
         }
@@ -94,14 +93,14 @@ impl Context {
     pub fn stage_lesson(&mut self, lesson: Arc<Lesson>) {
         if !Arc::ptr_eq(&self.lesson, &lesson) {
             self.lesson = lesson;
-            self.room.clear();
+            self.reservations.clear();
         }
     }
 
     /// Reserves room for a run, and plans its playback.
     pub fn plan(&mut self, id: RunId, run: PreparedRun) -> (Playback, Timeline) {
         let PreparedRun { mut timeline, outcome, notes } = run;
-        self.room.reserve(&self.lesson, self.runner.step_index(), &mut timeline, &notes);
+        self.reservations.reserve(&self.lesson, self.runner.step_index(), &mut timeline, &notes);
         let step = self.step();
         let is_slider = matches!(id, RunId::Dial(_)) && step.dial.as_ref().is_some_and(|dial| !dial.buttons);
         let mode = if is_slider { PlaybackMode::Slider } else { PlaybackMode::Single };
@@ -169,8 +168,7 @@ impl Context {
         if let Some(plotted) = PlottedRun::new(index, &self.lesson.steps[index], run, timeline) {
             plotted.add_to(&mut self.plotted);
         }
-        run.animation = Animation::default();
-        !std::mem::replace(&mut run.has_finished, true)
+        run.finish()
     }
 
     /// Returns the commands of an update that ended with `result`.

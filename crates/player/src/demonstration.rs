@@ -81,7 +81,7 @@ pub(crate) fn start(player: &mut Player) -> Result {
 }
 
 fn restart(player: &mut Player) -> Result {
-    player.enter()?;
+    player.load_step()?;
     start(player)
 }
 

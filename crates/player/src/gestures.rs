@@ -1,4 +1,4 @@
-//! The learner's hands on the stage: turns taps, drags and swipes into legal moves, or says why they make none.
+//! Turns taps, drags and swipes on the stage into legal moves, or says why they make none.
 
 use faultline_course::Rules;
 use faultline_course::moves::{OpenMove, Spent, only_split};
@@ -38,14 +38,15 @@ pub enum Intent {
 
 /// The gestures that the learner is in the middle of.
 #[derive(Clone, Default)]
-pub struct Hands {
+pub struct GestureRecognizer {
     /// The knob that is being dragged.
     dragged: Option<OpenMove>,
     /// The machines that have been tapped to form one side of a partition, while the learner is picking them.
     picked: Option<Vec<NodeId>>,
 }
 
-impl Hands {
+impl GestureRecognizer {
+    /// Returns the meaning of a touch, given the earlier ones and the moves on offer.
     pub fn interpret(&mut self, touch: &Touch, offer: &Offer<'_>, cast: &Cast) -> Intent {
         match *touch {
             Touch::Tap(target) => self.tap(target, offer, cast),
@@ -131,6 +132,7 @@ impl Hands {
 
     /// Partitions the network into `side` and the rest.
     fn split(&mut self, side: &[NodeId], offer: &Offer<'_>, cast: &Cast) -> Intent {
+        self.picked = None;
         let Some(rules) = offer.rules else { return Intent::Remark(None, offer.idle_reason.to_owned()) };
         match rules.split(cast, side) {
             OpenMove { stop: 0, .. } => Intent::Remark(None, rules.refusal(Gesture::Split, &offer.spent)),

@@ -46,7 +46,7 @@ pub enum Navigation {
     /// Moves to the previous screen.
     Back,
     /// Opens the step with this index.
-    Open(usize),
+    GoTo(usize),
     /// Restarts the step's run with these knobs. Goals count only when there are none.
     SetKnobs(Vec<Setting>),
     /// Starts a [demonstration](crate::demonstration) of the step.
@@ -69,7 +69,7 @@ pub enum QuestionInput {
     /// Plays the run of the correct answer to a quiz question.
     ShowQuizRun(usize),
     /// Brings back the step's own run after a trial or a quiz question's run.
-    CloseTrial,
+    ShowOwnRun,
 }
 
 /// An input to a slider, a choice or a repair.

@@ -17,6 +17,8 @@ const MAX_REPLAYED_EVENTS: u32 = 2_000;
 const MAX_REPLAYED_DARE_EVENTS: u32 = 500;
 /// The maximum number of events to run for hidden messages before an attempt is considered over.
 const MAX_HIDDEN_EVENTS: u32 = 200;
+/// The limit for the screen time of one move and its consequences, not counting notes.
+const MAX_MOVE_MS: f64 = 6_000.0;
 /// Long enough to see the last change of a run before the stage is divided.
 const COMPARISON_DELAY_MS: f64 = 900.0;
 
@@ -151,6 +153,7 @@ impl Playback {
         self.end.map_or(0, |end| end.saturating_sub(self.start()))
     }
 
+    /// Returns `true` if the run has an end, and the cursor has reached it.
     pub fn is_at_end(&self, timeline: &Timeline) -> bool {
         self.end.is_some_and(|end| timeline.cursor() >= end)
     }
@@ -176,6 +179,40 @@ impl Playback {
         }
         timeline.seek(start);
         self.pacing.limit_to(total_ms - reading_ms, timeline, end);
+    }
+
+    /// Stands still for `duration_ms` of screen time before playing on.
+    pub(crate) fn hold(&mut self, duration_ms: f64) {
+        self.animation.hold_ms = duration_ms;
+    }
+
+    /// Sets a new end, which playback has yet to reach.
+    pub(crate) fn play_until(&mut self, end: u32) {
+        (self.end, self.has_finished) = (Some(end), false);
+    }
+
+    /// Plays a task's move, which goes from the cursor of `timeline` to position `end`. `time_scale` multiplies its screen time.
+    pub(crate) fn play_move(&mut self, timeline: &Timeline, end: u32, time_scale: f64) {
+        self.play_until(end);
+        self.animation = Animation::default();
+        self.pacing.time_scale = time_scale;
+        self.pacing.limit_to(MAX_MOVE_MS, timeline, end);
+    }
+
+    /// Waits at a position that needs no verdict.
+    pub(crate) fn wait_at(&mut self, position: u32) {
+        (self.end, self.has_finished) = (Some(position), true);
+    }
+
+    /// Removes the end, so that the run goes on indefinitely.
+    pub(crate) fn play_on(&mut self) {
+        (self.end, self.animation.is_ending) = (None, false);
+    }
+
+    /// Records that the end has been seen. Returns `true` the first time.
+    pub(crate) fn finish(&mut self) -> bool {
+        self.animation = Animation::default();
+        !std::mem::replace(&mut self.has_finished, true)
     }
 
     /// Catches up if the cursor has jumped.

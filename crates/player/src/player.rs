@@ -6,7 +6,7 @@ use faultline_sim::{Timeline, WorldView};
 
 use crate::activity::{Activity, OrderingState, PlaygroundState, TaskState};
 use crate::context::Context;
-use crate::hands::{Hands, Intent};
+use crate::gestures::{GestureRecognizer, Intent};
 use crate::playback::Motion;
 use crate::prepare::{PreparedRun, prepare_step};
 use crate::runner::{LessonRunner, Phase, Screen};
@@ -39,7 +39,7 @@ pub enum PrimaryAction {
 pub struct Player {
     pub(crate) cx: Context,
     pub(crate) activity: Activity,
-    hands: Hands,
+    gestures: GestureRecognizer,
     trial: Option<Trial>,
 }
 
@@ -75,6 +75,7 @@ impl Player {
         self.cx.run.as_ref()
     }
 
+    /// Returns the origin of the run on the stage.
     pub fn run_id(&self) -> Option<RunId> {
         self.cx.run_id()
     }
@@ -89,10 +90,12 @@ impl Player {
         &self.cx.plotted
     }
 
+    /// Returns the state of the step's question.
     pub fn question(&self) -> Question<'_> {
         Question { cx: &self.cx }
     }
 
+    /// Returns the state of the step's activity, whichever run is on the stage.
     pub fn activity(&self) -> &Activity {
         &self.activity
     }
@@ -154,7 +157,7 @@ impl Player {
         if !self.cx.is_demonstrating {
             staging.overlay.handles = self.activity.handles(&self.cx, timeline, view);
         }
-        self.hands.draw(&mut staging.overlay);
+        self.gestures.draw(&mut staging.overlay);
         staging
     }
 
@@ -180,7 +183,7 @@ impl Player {
         Player {
             activity: Activity::new(cx.step(), cx.step_index()),
             cx,
-            hands: Hands::default(),
+            gestures: GestureRecognizer::default(),
             trial: None,
         }
     }
@@ -192,32 +195,38 @@ impl Player {
     }
 
     pub(crate) fn handle(&mut self, input: Input, timeline: &Timeline, transport: Transport) -> Result {
-        match (&input, &mut self.cx.run) {
-            (Input::Navigate(navigation), _) => return self.navigate(navigation, timeline, transport),
-            (Input::Question(input), _) => return self.answer(*input, timeline),
-            (Input::Touch(touch), _) => return self.touch(touch, timeline),
-            (Input::Play, _) => return demonstration::play_next_run(self, timeline),
-            (Input::Event, _) => return self.observe(timeline, transport == Transport::Guided),
-            (Input::Tick(_), None) => self.cx.commands.push(Command::Pause),
-            (Input::Tick(delta_ms), Some(run)) => {
-                let motion = run.tick(*delta_ms, timeline);
+        match input {
+            Input::Navigate(navigation) => self.navigate(&navigation, timeline, transport),
+            Input::Question(input) => self.answer(input, timeline),
+            Input::Touch(touch) => self.touch(&touch, timeline),
+            Input::Play => demonstration::play_next_run(self, timeline),
+            Input::Event => self.observe(timeline, transport == Transport::Guided),
+            Input::Tick(_) | Input::Seek => {
+                let motion = match (&mut self.cx.run, &input) {
+                    (Some(run), Input::Tick(delta_ms)) => run.tick(*delta_ms, timeline),
+                    (Some(run), _) => run.seek(timeline),
+                    (None, Input::Tick(_)) => Motion::Continue(Some(Command::Pause)),
+                    (None, _) => Motion::Continue(None),
+                };
                 self.proceed(motion, timeline)?;
+                // A task may have a move that was waiting for playback.
+                self.activity.update(input, &mut self.cx, timeline)
             }
-            (Input::Seek, Some(run)) => {
-                let motion = run.seek(timeline);
-                self.proceed(motion, timeline)?;
+            _ => {
+                match input {
+                    Input::Dial(DialInput::Choose(_)) => question::return_to_own_run(&mut self.cx),
+                    Input::Attempt(AttemptInput::Reset) => self.gestures = GestureRecognizer::default(),
+                    _ => {}
+                }
+                self.activity.update(input, &mut self.cx, timeline)
             }
-            (Input::Dial(DialInput::Choose(_)), _) => question::return_to_own_run(&mut self.cx),
-            (Input::Attempt(AttemptInput::Reset), _) => self.hands = Hands::default(),
-            _ => {}
         }
-        self.activity.update(input, &mut self.cx, timeline)
     }
 
     fn navigate(&mut self, navigation: &Navigation, timeline: &Timeline, transport: Transport) -> Result {
         let previous = self.cx.runner.screen();
         match navigation {
-            Navigation::Enter => return self.open(),
+            Navigation::Enter => return self.enter(),
             Navigation::Primary => return self.press_primary(timeline, transport),
             Navigation::Demonstrate => return demonstration::start(self),
             Navigation::Adopt(screen) => {
@@ -230,7 +239,7 @@ impl Player {
             }
             Navigation::Next => _ = self.cx.runner.advance(),
             Navigation::Back => _ = self.cx.runner.back(),
-            Navigation::Open(step) => self.cx.runner.go_to(*step),
+            Navigation::GoTo(step) => self.cx.runner.go_to(*step),
         }
         let screen = self.cx.runner.screen();
         if screen == previous {
@@ -242,7 +251,7 @@ impl Player {
             self.start_visit();
             return Ok(());
         }
-        self.open()
+        self.enter()
     }
 
     /// Forgets the last visit to a step and its run, except for the goals that were earned in it.
@@ -250,19 +259,19 @@ impl Player {
         self.cx.runner = self.settled_runner();
         self.cx.stage_lesson(self.cx.runner.lesson().clone());
         self.activity = Activity::new(self.cx.step(), self.cx.step_index());
-        (self.cx.run, self.hands, self.trial) = Default::default();
+        (self.cx.run, self.gestures, self.trial) = Default::default();
     }
 
     /// Loads the run that the current step begins with, and leaves it paused.
-    pub(crate) fn enter(&mut self) -> Result {
+    pub(crate) fn load_step(&mut self) -> Result {
         self.start_visit();
         self.activity.enter(&mut self.cx)
     }
 
     /// Enters the current step. A playground starts running, and an answered prediction opens at its outcome, which is
     /// what its explanation describes.
-    fn open(&mut self) -> Result {
-        self.enter()?;
+    fn enter(&mut self) -> Result {
+        self.load_step()?;
         self.cx.commands.extend(self.playground().map(|_| Command::Play));
         let is_answered = self.cx.step().has_prediction() && self.cx.runner.phase() == Phase::Done;
         if is_answered && matches!(self.activity, Activity::None | Activity::Ordering(_)) {
@@ -326,11 +335,11 @@ impl Player {
             (QuestionInput::ShowQuizRun(question), _) => question::play_quiz_run(cx, question)?,
             (QuestionInput::ShowTrial(_), Some(RunId::Trial)) => {}
             (QuestionInput::ShowTrial(option), _) => self.trial = Trial::open(cx, option, timeline)?,
-            (QuestionInput::CloseTrial, Some(RunId::Trial)) => {
+            (QuestionInput::ShowOwnRun, Some(RunId::Trial)) => {
                 self.trial.take().map_or(Ok(()), |it| it.close(cx))?
             }
-            (QuestionInput::CloseTrial, Some(RunId::Quiz)) => self.enter()?,
-            (QuestionInput::CloseTrial, _) => {}
+            (QuestionInput::ShowOwnRun, Some(RunId::Quiz)) => self.load_step()?,
+            (QuestionInput::ShowOwnRun, _) => {}
         }
         Ok(())
     }
@@ -342,7 +351,7 @@ impl Player {
             self.cx.commands.push(Command::Play);
         } else {
             question::conclude(&mut self.cx);
-            self.enter()?;
+            self.load_step()?;
             self.cx.commands.extend(self.playground().map(|_| Command::Play));
         }
         Ok(())
@@ -350,7 +359,7 @@ impl Player {
 
     fn touch(&mut self, touch: &Touch, timeline: &Timeline) -> Result {
         let (offer, world) = (self.activity.offer(&self.cx, timeline), timeline.world());
-        match self.hands.interpret(touch, &offer, world.cast()) {
+        match self.gestures.interpret(touch, &offer, world.cast()) {
             Intent::Move(chosen) => self.activity.make_move(chosen, &mut self.cx, timeline)?,
             Intent::Remark(target, text) => self.cx.show(Feedback::Remark(target, text)),
             Intent::Pick(_, text) => self.cx.show(Feedback::Announcement(text)),

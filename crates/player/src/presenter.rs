@@ -271,7 +271,7 @@ impl Presenter {
         player.cx.commands.push(Command::Pause);
         if let Slide::Step(step) = slide {
             player.cx.runner.go_to(step);
-            return player.enter();
+            return player.load_step();
         }
         player.cx.runner.open_screen(Screen::End);
         player.start_visit();

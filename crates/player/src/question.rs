@@ -151,7 +151,7 @@ pub(crate) fn play_quiz_run(cx: &mut Context, question: usize) -> Result {
     let Some(lesson) = cx.runner.lesson().with_quiz_run(question, cx.step_index()) else { return Ok(()) };
     let run = prepare_step(&lesson, cx.step_index(), &Settings::default())?;
     cx.stage_lesson(Arc::new(lesson));
-    cx.load(RunId::Quiz, run).animation.hold_ms = LEAD_IN_MS;
+    cx.load(RunId::Quiz, run).hold(LEAD_IN_MS);
     cx.commands.push(Command::Play);
     Ok(())
 }

@@ -200,7 +200,7 @@ pub fn closing_still(lesson: &Arc<Lesson>) -> Option<Still> {
 /// Fails if a script fails, or if a listed move isn't available. The message then lists those that are.
 pub fn attempt(lesson: &Arc<Lesson>, step: usize, moves: &str) -> Result<AttemptResult, PrepareError> {
     let mut driver = Driver::unopened(lesson, step)?;
-    driver.player.cx.room.is_disabled = true;
+    driver.player.cx.reservations.is_disabled = true;
     driver.send(Navigation::Enter)?;
     driver.attempt(moves)?;
     driver.play_out()?;

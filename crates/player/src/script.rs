@@ -43,7 +43,7 @@ pub(crate) fn play_follow_up(player: &mut Player, index: usize, timeline: &Timel
     };
     let playback = cx.load(RunId::FollowUp(index), run);
     playback.previous = (beside && playback.cast == *timeline.world().cast()).then(|| Arc::new(scene));
-    playback.animation.hold_ms = if continues { 0.0 } else { LEAD_IN_MS };
+    playback.hold(if continues { 0.0 } else { LEAD_IN_MS });
     cx.show(Feedback::Announcement(cx.caption()));
     cx.commands.push(Command::Play);
     Ok(())

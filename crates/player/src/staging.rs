@@ -57,7 +57,7 @@ pub(crate) fn of_run(cx: &Context, task: Option<&TaskState>, timeline: &Timeline
         staging.previous.clone_from(&run.previous);
         overlay.title = cx.caption();
     }
-    Staging { overlay, requirements: cx.room.get(index, &run.cast), ..staging }
+    Staging { overlay, requirements: cx.reservations.get(index, &run.cast), ..staging }
 }
 
 /// Returns the cast and the arrangement of a step. A skewed clock would give away an outcome that `is_secret`.

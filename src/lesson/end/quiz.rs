@@ -29,12 +29,12 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
     });
     effect(move |_| {
         current.track();
-        untrack(|| player.send(QuestionInput::CloseTrial));
+        untrack(|| player.send(QuestionInput::ShowOwnRun));
         has_run.set(false);
         begin_reading();
     });
     let close = move || {
-        player.send(QuestionInput::CloseTrial);
+        player.send(QuestionInput::ShowOwnRun);
         player.quiz_open.set(false);
         begin_reading();
     };

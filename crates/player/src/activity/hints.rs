@@ -24,21 +24,8 @@ pub struct Hints {
 }
 
 impl Hints {
-    /// Starts an attempt at the task of a step, or with `None`, one that the search can't follow.
-    pub(super) fn follow(&mut self, step: Option<usize>) {
-        self.position = step.map(|step| Inquiry { step, repair: None, moves: vec![] });
-    }
-
-    /// Returns `true` if the attempt is on the task as it was written, and consists only of its moves.
-    pub(super) fn is_following(&self) -> bool {
-        self.position.is_some()
-    }
-
-    /// Goes to the position that the moves with these keys lead to.
-    pub(super) fn move_to(&mut self, keys: Vec<String>) {
-        if let Some(position) = &mut self.position {
-            position.moves = keys;
-        }
+    pub(super) fn move_to(&mut self, position: Option<Inquiry>) {
+        self.position = position;
         (self.wants_move, self.knows_cost) = (false, false);
     }
 
@@ -71,7 +58,9 @@ impl Hints {
 
     /// Returns `true` if the search may be able to point out the next move, and hasn't been asked to.
     pub fn can_show_move(&self) -> bool {
-        self.is_following() && !self.wants_move && self.advice().is_none_or(|advice| advice.next.is_some())
+        self.position.is_some()
+            && !self.wants_move
+            && self.advice().is_none_or(|advice| advice.next.is_some())
     }
 
     /// Returns the key of the next move, if the learner has asked for it.

@@ -7,7 +7,7 @@ use faultline_i18n::tr;
 use faultline_sim::{Scenario, Timeline};
 
 use crate::context::Context;
-use crate::hands::{Offer, message_of};
+use crate::gestures::{Offer, message_of};
 use crate::moves::move_keys;
 use crate::playback::jump_to;
 use crate::prepare::prepare_setup;
@@ -145,7 +145,7 @@ pub(super) fn on_event(report: WatchReport, cx: &mut Context, timeline: &Timelin
         cursor == timeline.len() && timeline.action_at(cursor).is_some() && !timeline.is_planned(cursor);
     if is_by_hand && run.end != Some(cursor) {
         // The learner has taken over from a presented solution.
-        (run.end, run.animation.is_ending) = (None, false);
+        run.play_on();
     }
     // The system keeps running, so a dare gets its verdict at once.
     for (id, cost) in report.goals {

@@ -149,7 +149,7 @@ impl RepairState {
             && cx.run_id() == Some(RunId::Dial(option))
             && let Some(job) = prepare_job(&cx.lesson, cx.step_index(), option)?
         {
-            cx.load(RunId::Job(option), job).animation.hold_ms = JOB_LEAD_IN_MS;
+            cx.load(RunId::Job(option), job).hold(JOB_LEAD_IN_MS);
             cx.show(Feedback::Announcement(plain_text(&report)));
             cx.commands.push(Command::Play);
         } else {

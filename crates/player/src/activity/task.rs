@@ -14,16 +14,14 @@ use faultline_sim::Timeline;
 
 use super::Hints;
 use crate::context::Context;
-use crate::hands::Offer;
+use crate::gestures::Offer;
 use crate::moves::{Move, add_labels, available, play_opening};
-use crate::playback::Animation;
 use crate::prepare::prepare_setup;
 use crate::runner::{LessonRunner, Phase};
 use crate::staging::bare_scene;
+use crate::task::Inquiry;
 use crate::{AttemptInput, Command, Feedback, GoalCost, Input, Question, Result, RunId, WatchReport};
 
-/// The limit for the screen time of one move and its consequences, not counting notes.
-const MAX_MOVE_MS: f64 = 6_000.0;
 /// The factor on the screen time of a move. Learners needn't study a delivery that they made themselves.
 const MOVE_TIME_SCALE: f64 = 0.5;
 
@@ -56,6 +54,8 @@ pub struct TaskState {
     rules: Rules,
     /// The index of the step, or `None` for an attack on a repair.
     step: Option<usize>,
+    /// Whether the attempt is on the task as written and consists only of its moves. If not, neither par nor the search applies.
+    is_unmodified: bool,
     /// The moves that a puzzle's variant starts with, which can't be undone.
     opening: Vec<Move>,
     /// The learner's moves, each with the cursor position before it.
@@ -94,6 +94,11 @@ impl TaskState {
         self.opening.iter().map(|it| it.key.as_str()).chain(self.moves_made()).map(str::to_owned).collect()
     }
 
+    /// Returns the current position, if the search can reach it.
+    fn position(&self) -> Option<Inquiry> {
+        Some(Inquiry { step: self.step.filter(|_| self.is_unmodified)?, repair: None, moves: self.history() })
+    }
+
     fn last_move(&self) -> Option<&Move> {
         self.made.last().map(|(made, _)| made).or(self.opening.last())
     }
@@ -110,6 +115,7 @@ impl TaskState {
         Offer { rules: Some(&self.rules), moves, spent, ..Offer::default() }
     }
 
+    /// Returns `true` once a win or a loss has had its verdict.
     pub fn is_over(&self) -> bool {
         matches!(self.turn, Turn::Won | Turn::Lost(_))
     }
@@ -119,6 +125,7 @@ impl TaskState {
         matches!(self.turn, Turn::Won)
     }
 
+    /// Returns the win, even if its move is still playing.
     pub fn win(&self) -> Option<Win> {
         self.win
     }
@@ -158,6 +165,7 @@ impl TaskState {
         TaskState {
             rules: rules.clone(),
             step,
+            is_unmodified: true,
             opening: vec![],
             made: vec![],
             turn: Turn::Deciding(vec![]),
@@ -220,7 +228,7 @@ impl TaskState {
         let mut run = prepare_setup(&cx.lesson, cx.step_index(), &cx.overrides)?;
         self.opening = play_opening(&cx.lesson, cx.step_index(), &mut run.timeline)?;
         (self.made, self.queued) = (vec![], None);
-        self.hints.follow(self.step.filter(|_| cx.overrides == Settings::default()));
+        self.is_unmodified = cx.overrides == Settings::default();
         if cx.runner.puzzle().is_some() {
             self.earned.clear();
             cx.runner.reopen_puzzle();
@@ -234,12 +242,12 @@ impl TaskState {
     /// Makes the cursor the current decision.
     fn await_move(&mut self, cx: &mut Context, timeline: &Timeline) {
         if let Some(run) = &mut cx.run {
-            (run.end, run.has_finished) = (Some(timeline.cursor()), true);
+            run.wait_at(timeline.cursor());
         }
         let mut moves = available(timeline, &self.rules, self.last_move());
         add_labels(&mut moves, &self.rules, &bare_scene(&cx.lesson, cx.step_index(), timeline));
         (self.turn, self.win) = (Turn::Deciding(moves), None);
-        self.hints.move_to(self.history());
+        self.hints.move_to(self.position());
     }
 
     /// Makes a move, cutting the previous one short. An animation never makes the learner wait.
@@ -275,13 +283,11 @@ impl TaskState {
             after: available(&next, &self.rules, Some(&chosen)),
         };
         self.made.push((chosen, start));
-        self.hints.move_to(self.history());
+        self.hints.move_to(self.position());
         self.earn_goals(cx, &mut next, start);
         next.seek(start);
         if let Some(run) = &mut cx.run {
-            (run.end, run.has_finished, run.animation) = (Some(end), false, Animation::default());
-            run.pacing.time_scale = if self.rules.flow.0 == 0 { MOVE_TIME_SCALE } else { 1.0 };
-            run.pacing.limit_to(MAX_MOVE_MS, &next, end);
+            run.play_move(&next, end, if self.rules.flow.0 == 0 { MOVE_TIME_SCALE } else { 1.0 });
         }
         cx.commands.extend([Command::Load(Box::new(next)), Command::Play]);
         Ok(())
@@ -297,9 +303,7 @@ impl TaskState {
         }
         let Some((goal, _)) = goals.first() else { return };
         cx.runner.record_attack(goal, self.history().join("\n"));
-        // Par says nothing about a run that the workbench or the URL has changed.
-        let stars =
-            if self.hints.is_following() { cx.runner.record_win(self.made.len() as u32) } else { None };
+        let stars = if self.is_unmodified { cx.runner.record_win(self.made.len() as u32) } else { None };
         self.win = Some(Win { length, stars });
         self.earned.extend(goals);
     }
@@ -320,9 +324,10 @@ impl TaskState {
         if run.id == RunId::Attempt && cursor == timeline.len() && run.end != Some(cursor) {
             // The workbench has changed the run, so its moves no longer describe it.
             self.made.retain(|(_, before)| *before < cursor);
-            self.hints.follow(None);
+            self.is_unmodified = false;
+            self.hints.move_to(None);
             self.turn = Turn::Deciding(self.moves().to_vec());
-            (run.end, run.has_finished) = (Some(cursor), false);
+            run.play_until(cursor);
         }
         match run.id {
             RunId::Attempt if counts_goals => self.earned.extend(report.goals.iter().cloned()),
@@ -330,7 +335,7 @@ impl TaskState {
             RunId::Demonstration => {
                 let is_new = |(goal, _): &(String, GoalCost)| cx.runner.goal_cost(goal).is_none();
                 if !report.mistakes.is_empty() || report.goals.iter().any(is_new) {
-                    run.end = Some(cursor);
+                    run.play_until(cursor);
                 }
             }
             _ => return,

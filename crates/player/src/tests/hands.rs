@@ -242,6 +242,15 @@ fn split_can_be_made_with_taps_alone() {
 }
 
 #[test]
+fn refused_swipe_ends_the_picking_of_sides() {
+    let mut driver = open(2);
+    for touch in [handle(Gesture::Split), Touch::Tap(Target::Node(S1)), Touch::Split(vec![])] {
+        driver.send(touch).unwrap();
+    }
+    assert_eq!(driver.staging().overlay.tappable, []);
+}
+
+#[test]
 fn control_acts_on_the_running_system_and_follows_a_rewind() {
     let mut driver = open(2);
     driver.wait(2);

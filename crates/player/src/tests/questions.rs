@@ -97,7 +97,7 @@ fn a_quiz_run_looks_the_same_whichever_step_came_before_it() {
         let mut driver = open("paxos", step);
         driver.act(QuestionInput::ShowQuizRun(1));
         let outcome = picture(&driver);
-        driver.send(QuestionInput::CloseTrial).unwrap();
+        driver.send(QuestionInput::ShowOwnRun).unwrap();
         assert!(
             driver.player.run_id() != Some(RunId::Quiz) && driver.player.staged_lesson() == &**find("paxos")
         );

@@ -27,7 +27,7 @@ pub(super) fn find(slug: &str) -> &'static Arc<Lesson> {
 
 pub(super) fn driver(lesson: &Arc<Lesson>, step: usize) -> Driver {
     let mut driver = Driver::unopened(lesson, step).unwrap();
-    driver.player.cx.room.is_disabled = true;
+    driver.player.cx.reservations.is_disabled = true;
     driver
 }
 
