@@ -86,7 +86,7 @@ fn sorted_names(dir: &str) -> io::Result<Vec<String>> {
     Ok(names)
 }
 
-/// Loads the translations of the interface from `locales/<language>.po`.
+/// Loads the translations of the interface from `locales/<language>.po`. Their memory is never freed.
 ///
 /// # Errors
 ///
@@ -153,7 +153,7 @@ pub fn puzzles() -> Result<Vec<Lesson>, CompileError> {
 
 /// Compiles all incidents in the order of `content/incidents.txt`.
 pub fn incidents() -> Result<Vec<Lesson>, CompileError> {
-    let mut incidents = load(|dir| dir == INCIDENTS_DIR)?
+    let mut incidents = originals(|dir| dir == INCIDENTS_DIR)?
         .iter()
         .map(LessonFile::compile)
         .collect::<Result<Vec<Lesson>, _>>()?;
@@ -211,7 +211,7 @@ pub fn in_parallel<I: Sync, T: Send>(items: &[I], work: impl Fn(&I) -> T + Sync)
     results.into_iter().map(|(_, result)| result).collect()
 }
 
-/// Compiles all lessons in course order, stopping at the first error.
+/// Compiles all lessons in course order, or returns the first error.
 pub fn lessons() -> Result<Vec<Lesson>, CompileError> {
     let mut lessons: Vec<Lesson> =
         in_parallel(&files()?, LessonFile::compile).into_iter().collect::<Result<_, _>>()?;
@@ -264,14 +264,22 @@ pub fn presentations() -> BTreeMap<String, String> {
     faultline_catalog::protocols().iter().map(|entry| read(entry.slug)).collect()
 }
 
-/// Reads a file in `content/`. Returns an empty string on failure.
+/// Reads a file in `content/`, like [`read_repository_file`].
 pub fn read_content_file(file: &str) -> String {
     read_repository_file(&format!("{CONTENT_DIR}/{file}"))
 }
 
-/// Reads a file relative to the repository root. Returns an empty string on failure.
+/// Reads a file relative to the repository root. A missing file is empty, since the command also works without a checkout.
+///
+/// # Panics
+///
+/// Panics if the file exists but can't be read.
 pub fn read_repository_file(path: &str) -> String {
-    repository().read(path).unwrap_or_default()
+    match repository().read(path) {
+        Ok(text) => text,
+        Err(error) if error.kind() == io::ErrorKind::NotFound => String::new(),
+        Err(error) => panic!("cannot read {path}: {error}"),
+    }
 }
 
 /// Builds the course outline in the format of [`crate::init_outline`] from the lesson files, `content/course.txt`
