@@ -21,7 +21,12 @@ fn call(function: &str, argument: &str, data: &[u8]) -> io::Result<Vec<u8>> {
     let mut reply = vec![0; unsafe { request(header.as_ptr(), header.len(), data.as_ptr(), data.len()) }];
     // SAFETY: The host writes as many bytes as it has just announced.
     let succeeded = unsafe { take_reply(reply.as_mut_ptr()) };
-    if succeeded { Ok(reply) } else { Err(io::Error::other(String::from_utf8_lossy(&reply))) }
+    if succeeded {
+        return Ok(reply);
+    }
+    let message = String::from_utf8_lossy(&reply);
+    let kind = if message.contains("ENOENT") { io::ErrorKind::NotFound } else { io::ErrorKind::Other };
+    Err(io::Error::new(kind, message))
 }
 
 #[cfg(not(target_family = "wasm"))]
