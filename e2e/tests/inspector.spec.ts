@@ -81,6 +81,8 @@ test('Details uses the lesson’s names, and the API keeps the ids', { tag: '@co
   await player.openWorkbench('raft-commit');
   await player.perform('run until leader\ninvoke C1 write x=1');
   expect((await player.view()).because?.text).toContain('C1 is asked to write x=1');
+  const events = await player.call<{ text: string }[]>('events', { from: 1 });
+  expect(events.at(-1)?.text).toContain('C1 is asked to write x=1');
   await expect(player.stage.locator('.caption')).toContainText('Ana is asked to write x=1');
   await player.perform('run 100ms');
   await expect(player.spacetime.locator('.lane-name')).toHaveText(['S1', 'S2', 'S3', 'Ana']);

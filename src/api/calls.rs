@@ -123,13 +123,13 @@ struct NarratedEvent {
 }
 
 /// Returns the narration of the events in `{from, to}`, which defaults to all events up to the cursor.
-/// Forgotten events are left out.
+/// Forgotten events are left out. Nodes go by their ids, not by the lesson's names.
 fn events(page: Page, argument: &JsValue) -> ApiResult {
     let bound = |name| get_property(argument, name).as_ref().and_then(as_u32);
     let (from, to) = (bound("from").unwrap_or(1).max(1), bound("to").unwrap_or_else(|| page.run.cursor()));
     let narrated: Vec<NarratedEvent> = (from.max(page.run.start() + 1)..=to.min(page.run.len()))
         .filter_map(|event| {
-            let narration = page.run.narrate(event)?;
+            let narration = page.run.with_timeline(|it| it.narrate(event))??;
             Some(NarratedEvent {
                 event,
                 at: page.run.event(event)?.at,
