@@ -109,7 +109,7 @@ fn trace(page: Page, trace: &Trace, is_open: bool) -> View {
     view! {
         <details class="design-trace" prop:open=is_open>
             <summary>{title(trace)}{reason}</summary>
-            {waterfall(trace.spans.iter().map(|span| bar(span, track)).collect(), RwSignal::new(None))}
+            {waterfall(trace.spans.iter().map(|span| bar(span, track)).collect(), None)}
         </details>
     }
 }

@@ -67,7 +67,7 @@ fn chart(trace: &Trace) -> View {
                 <div class="waterfall-axis" role="img" aria-label=axis_label>
                     <div>{trace.ticks().into_iter().map(tick).collect_view()}</div>
                 </div>
-                {waterfall(rows, selected)}
+                {waterfall(rows, Some(selected))}
                 {has_skew.then(|| view! { <p class="import-note">{tr!("A span appears to start before its parent. That's clock skew between hosts, not an error.")}</p> })}
                 {(hidden > 0).then(|| view! { <p class="import-note">{trn!("{n} more span isn't shown.", "{n} more spans aren't shown.", hidden)}</p> })}
             </div>
@@ -80,7 +80,7 @@ fn bar(span: &Span, track: Track, hue: Hue) -> SpanBar {
     let Span { service, start, duration, .. } = span;
     SpanBar {
         name: span.name.clone(),
-        source: if span.failed { tr!("{service} (failed)") } else { service.clone() },
+        source: service.clone(),
         duration: format::nanos(*duration),
         depth: span.depth.into(),
         extent: track.extent(*start as f64, *start as f64 + *duration as f64),

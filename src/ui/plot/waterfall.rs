@@ -25,8 +25,39 @@ pub struct SpanBar {
     pub has_failed: bool,
 }
 
+impl SpanBar {
+    /// Returns the source, with a note if the span has failed.
+    fn source_label(&self) -> String {
+        let service = &self.source;
+        if self.has_failed { tr!("{service} (failed)") } else { service.clone() }
+    }
+
+    fn tooltip(&self) -> String {
+        format!("{} · {} · {}", self.name, self.source_label(), self.duration)
+    }
+}
+
+/// Renders spans as an interactive tree, or without `selected`, as a plain list that takes no focus.
+pub fn waterfall(spans: Vec<SpanBar>, selected: Option<RwSignal<Option<usize>>>) -> View {
+    if let Some(selected) = selected {
+        return tree(spans, selected);
+    }
+    let rows = spans.into_iter().map(list_row);
+    view! { <ul class="spans" aria-label=tr!("Spans")>{rows.collect_view()}</ul> }
+}
+
+fn list_row(span: SpanBar) -> View {
+    let SpanBar { depth, hue, has_failed, .. } = span;
+    let tooltip = span.tooltip();
+    view! {
+        <li class="span" class:failed=has_failed data-hue=hue_attr(hue) style:--depth=depth.min(MAX_INDENT).to_string() title=tooltip>
+            {cells(span)}
+        </li>
+    }
+}
+
 /// Renders spans as a tree. A click or Enter sets `selected` to a span's index, which then follows the arrow keys.
-pub fn waterfall(spans: Vec<SpanBar>, selected: RwSignal<Option<usize>>) -> View {
+fn tree(spans: Vec<SpanBar>, selected: RwSignal<Option<usize>>) -> View {
     let (tab_stop, last) = (RwSignal::new(0), spans.len().saturating_sub(1));
     let on_key = move |event: KeyboardEvent| {
         let current = tab_stop.get_untracked();
@@ -45,13 +76,18 @@ pub fn waterfall(spans: Vec<SpanBar>, selected: RwSignal<Option<usize>>) -> View
             selected.set(Some(next));
         }
     };
-    let rows = spans.into_iter().enumerate().map(|(index, span)| row(span, index, tab_stop, selected));
+    let rows = spans.into_iter().enumerate().map(|(index, span)| tree_row(span, index, tab_stop, selected));
     view! { <ul class="spans" role="tree" aria-label=tr!("Spans") on:keydown=on_key>{rows.collect_view()}</ul> }
 }
 
-fn row(span: SpanBar, index: usize, tab_stop: RwSignal<usize>, selected: RwSignal<Option<usize>>) -> View {
-    let SpanBar { name, source, duration, depth, extent, queued, hue, has_failed } = span;
-    let bar = |class: &'static str, Extent { left, width }| view! { <i class=class style:left=left style:width=width></i> };
+fn tree_row(
+    span: SpanBar,
+    index: usize,
+    tab_stop: RwSignal<usize>,
+    selected: RwSignal<Option<usize>>,
+) -> View {
+    let SpanBar { depth, hue, has_failed, .. } = span;
+    let tooltip = span.tooltip();
     let select = move |_| {
         tab_stop.set(index);
         selected.set(Some(index));
@@ -61,12 +97,21 @@ fn row(span: SpanBar, index: usize, tab_stop: RwSignal<usize>, selected: RwSigna
             role="treeitem" class="span" class:failed=has_failed data-hue=hue_attr(hue) aria-level=depth + 1
             aria-selected=move || (selected.get() == Some(index)).to_string()
             tabindex=move || if tab_stop.get() == index { "0" } else { "-1" }
-            style:--depth=depth.min(MAX_INDENT).to_string() on:click=select
+            style:--depth=depth.min(MAX_INDENT).to_string() title=tooltip on:click=select
         >
-            <span class="span-title">{name}</span>
-            <span class="span-track">{bar("span-bar", extent)}{queued.map(|extent| bar("span-queued", extent))}</span>
-            <span class="span-duration">{duration}</span>
-            <span class="span-source">{source}</span>
+            {cells(span)}
         </li>
+    }
+}
+
+fn cells(span: SpanBar) -> View {
+    let source = span.source_label();
+    let SpanBar { name, duration, extent, queued, .. } = span;
+    let bar = |class: &'static str, Extent { left, width }| view! { <i class=class style:left=left style:width=width></i> };
+    view! {
+        <span class="span-title">{name}</span>
+        <span class="span-track">{bar("span-bar", extent)}{queued.map(|extent| bar("span-queued", extent))}</span>
+        <span class="span-duration">{duration}</span>
+        <span class="span-source">{source}</span>
     }
 }
