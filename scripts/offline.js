@@ -1,6 +1,6 @@
 // The service worker, which makes every visited page available offline.
 //
-// The build prepends two constants: `SITE` lists the app's files, and `EDITION` is a hash that identifies
+// The build prepends two constants: `SITE` lists the app's files, and `CACHE_VERSION` is a hash that identifies
 // this version of the site. Each version has its own cache with a full copy of the app. Pages are
 // network-first, so online visitors never see a stale lesson. A page and its lesson data always come from the
 // same source, so the app never reads a lesson from another version. A new version fills its cache alongside
@@ -8,7 +8,7 @@
 
 // Other sites on the same origin may have caches too.
 const CACHE_PREFIX = `faultline ${registration.scope} `;
-const CACHE_NAME = CACHE_PREFIX + EDITION;
+const CACHE_NAME = CACHE_PREFIX + CACHE_VERSION;
 const resolve = (path) => new URL(path, registration.scope).href;
 const appFiles = SITE.files.map(resolve);
 const catalogs = SITE.catalogs.map(resolve);

@@ -74,7 +74,7 @@ test('an updated lesson appears on the next visit and replaces the cached one', 
   await page.evaluate(() => navigator.serviceWorker.ready);
 
   proxy.rewrites.set('/lesson.json', (body) => body.replace('"title":"Message loss"', '"title":"A new title"'));
-  proxy.rewrites.set('/sw.js', (body) => body.replace('const EDITION = "', 'const EDITION = "new'));
+  proxy.rewrites.set('/sw.js', (body) => body.replace('const CACHE_VERSION = "', 'const CACHE_VERSION = "new'));
   await page.goto(lesson);
   await player.ready();
   expect((await player.status()).title).toBe('A new title');

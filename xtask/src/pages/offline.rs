@@ -1,6 +1,7 @@
 //! Generates the service worker that makes visited pages available offline.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::path::Path;
 
 use anyhow::{Context, Result};
@@ -26,14 +27,20 @@ pub fn registration() -> String {
     )
 }
 
-/// Writes the service worker to `dist`. `edition` is the cache version and must change whenever any file
+/// Writes the service worker to `dist`. `cache_version` must change whenever any file
 /// does. `lab_files` are cached only for visitors of the code lab.
-pub fn write(script: &Path, dist: &Path, release: bool, edition: &str, lab_files: &[String]) -> Result<()> {
+pub fn write(
+    script: &Path,
+    dist: &Path,
+    release: bool,
+    cache_version: &str,
+    lab_files: &[String],
+) -> Result<()> {
     let content = if release {
         let source =
             fs::read_to_string(script).with_context(|| format!("cannot read {}", script.display()))?;
         format!(
-            "const EDITION = \"{edition}\";\nconst SITE = {};\n{source}",
+            "const CACHE_VERSION = \"{cache_version}\";\nconst SITE = {};\n{source}",
             build_manifest(dist, lab_files)?
         )
     } else {
@@ -46,24 +53,33 @@ pub fn write(script: &Path, dist: &Path, release: bool, edition: &str, lab_files
 /// Lists the files shared by all pages, and the start script, whose hashed name identifies the build.
 fn build_manifest(dist: &Path, lab_files: &[String]) -> Result<serde_json::Value> {
     let is_shared = |name: &String| [".js", ".wasm", ".css"].iter().any(|suffix| name.ends_with(suffix));
-    let names =
-        fs::read_dir(dist)?.filter_map(|entry| Some(entry.ok()?.file_name().to_string_lossy().into_owned()));
+    let names = list_names(dist)?.into_iter();
     let mut files: Vec<String> =
         names.filter(is_shared).filter(|name| name != FILE_NAME && !lab_files.contains(name)).collect();
-    files.sort();
     files.push(FONT.to_owned());
     let start = files.iter().find(|name| name.starts_with("start-")).context("no start script found")?;
-    let (catalogs, modules) = (list_paths(dist, "locales"), list_paths(dist, "modules"));
+    let (catalogs, modules) = (list_paths(dist, "locales")?, list_paths(dist, "modules")?);
     Ok(json!({ "catalogs": catalogs, "files": files, "lab": lab_files, "modules": modules, "start": start }))
 }
 
 /// Returns the sorted paths of the files in `directory`, relative to `dist`.
-fn list_paths(dist: &Path, directory: &str) -> Vec<String> {
-    let entries = fs::read_dir(dist.join(directory)).into_iter().flatten().flatten();
-    let mut paths: Vec<String> =
-        entries.map(|entry| format!("{directory}/{}", entry.file_name().to_string_lossy())).collect();
-    paths.sort();
-    paths
+fn list_paths(dist: &Path, directory: &str) -> Result<Vec<String>> {
+    Ok(list_names(&dist.join(directory))?.iter().map(|name| format!("{directory}/{name}")).collect())
+}
+
+/// Returns the sorted names of the entries in `directory`. A missing directory counts as empty.
+fn list_names(directory: &Path) -> Result<Vec<String>> {
+    let context = || format!("cannot read {}", directory.display());
+    let entries = match fs::read_dir(directory) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(vec![]),
+        result => result.with_context(context)?,
+    };
+    let mut names = vec![];
+    for entry in entries {
+        names.push(entry.with_context(context)?.file_name().to_string_lossy().into_owned());
+    }
+    names.sort();
+    Ok(names)
 }
 
 #[cfg(test)]
@@ -90,8 +106,12 @@ mod tests {
                 .and_then(|()| Ok(fs::read_to_string(dist.join(FILE_NAME))?))
         };
         let files = r#"{"catalogs":[],"files":["app-1.js","raft-2.wasm","start-3.js","style-4.css","assets/fonts/figtree.woff2"],"lab":["lab-6.wasm"],"modules":["modules/editor-5.js"],"start":"start-3.js"}"#;
+        // The second pass finds the first one's `sw.js` in `dist`, and must leave it out of the manifest.
         for _ in 0..2 {
-            assert_eq!(generate(true)?, format!("const EDITION = \"e5\";\nconst SITE = {files};\nwork();\n"));
+            assert_eq!(
+                generate(true)?,
+                format!("const CACHE_VERSION = \"e5\";\nconst SITE = {files};\nwork();\n")
+            );
         }
         assert!(generate(false)?.contains("unregister") && !generate(false)?.contains("SITE"));
         fs::remove_dir_all(dist)?;
