@@ -14,6 +14,7 @@
 //! | [`ViewMode`] | Switches between the lesson's view, Details and a presentation |
 //! | [`Controller`] | Passes the learner's input to the lesson, or to whatever else is in charge |
 //! | [`StageSetup`], [`StageEffects`], [`CurrentLesson`] | Carry its output to the stage and the header |
+//! | [`Restrictions`] | Lists the features that the URL hides or locks (plain data, not added by [`provide`]) |
 //!
 //! Only this module can modify the timeline. A command does so and then publishes one [`Snapshot`], however many
 //! events it ran. Getters are reactive unless they say otherwise, and commands never subscribe their caller.
@@ -43,7 +44,7 @@ pub use self::controller::{Controller, Flow, StepDirection, use_controller};
 pub use self::editor::{RunEditor, use_editor};
 pub use self::error::SessionError;
 pub use self::lesson::{AnswerStatus, CurrentLesson, GoalStatus, LessonStatus, use_current_lesson};
-pub use self::lost_messages::{LostMessage, progress};
+pub use self::lost_messages::{LostMessage, flight_fraction};
 pub use self::navigator::{Navigator, use_navigator};
 pub use self::playback::{Playback, Speed, start_clock, use_playback};
 use self::publisher::Publisher;

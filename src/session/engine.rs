@@ -4,7 +4,7 @@ use faultline_course::Labels;
 use faultline_model::Time;
 use faultline_sim::{AnyWorld, EventKind, Narration, Timeline, WorldView};
 
-use super::{LostMessage, SessionError, progress};
+use super::{LostMessage, SessionError, flight_fraction};
 
 /// The number of events for which a lost message is retained while its marker fades.
 const LOSS_RETENTION_EVENTS: u32 = 40;
@@ -112,7 +112,7 @@ impl Engine {
         let EventKind::Lost(loss) = event.kind else { return };
         let mut in_flight = before.stage_view().in_flight.into_iter();
         if let Some(message) = in_flight.find(|message| Some(message.msg_id) == event.msg_id) {
-            let progress = progress(&message, event.at.0 as f64);
+            let progress = flight_fraction(&message, event.at.0 as f64);
             self.lost_messages.push(LostMessage { event: cursor, at: event.at, message, progress, loss });
         }
     }

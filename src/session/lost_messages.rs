@@ -31,7 +31,7 @@ impl LostMessage {
 ///
 /// A message that will be dropped ends halfway, a held message stops just short of that, and a message
 /// queued for bandwidth stays at the sender.
-pub fn progress(message: &InFlightMessage, time_us: f64) -> f64 {
+pub fn flight_fraction(message: &InFlightMessage, time_us: f64) -> f64 {
     let (departure, due) = (message.queued_until.unwrap_or(message.sent_at).0 as f64, message.due.0 as f64);
     let fraction =
         if due > departure { ((time_us - departure) / (due - departure)).clamp(0.0, 1.0) } else { 1.0 };

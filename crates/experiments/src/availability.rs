@@ -3,12 +3,15 @@
 use faultline_model::{Duration, Time};
 use faultline_sim::run_to;
 
-use crate::harness::{read_count, read_millis};
+use crate::harness::{read_millis, read_number};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
 
 /// For each arm: the number of services, machines per service, and repair time. The MTTF is always two days.
+///
+/// An availability of A needs a repair time of MTTF × (1 − A) / A: 172,800 s divided by 999 for 99.9%, by 99 for 99%
+/// and by 9,999 for 99.99%, rounded to the millisecond.
 const ARMS: [(u16, &str, &str); 4] = [
     (1, "1", "constant 172973ms"),
     (5, "1", "constant 172973ms"),
@@ -68,7 +71,7 @@ fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
         [("machines", machines), ("time-to-repair", repair), ("spares", "0"), ("time-to-failure", "172800s")];
     let mut world = trial.world("availability", services, &knobs);
     run_to(world.as_mut(), Time::ZERO + WEEK.times(WEEKS) + Duration::secs(1));
-    assert_eq!(read_count(world.as_ref(), "W", "weeks") as u64, WEEKS);
+    assert_eq!(read_number(world.as_ref(), "W", "weeks") as u64, WEEKS);
     vec![read_millis(world.as_ref(), "W", "annualDowntime") / HOUR_MS]
 }
 

@@ -105,9 +105,10 @@ fn attempt(trial: &Trial<'_>) -> Vec<f64> {
         ("latency", "constant 1ms"),
     ];
     let mut world = trial.world("nakamoto", 1, &knobs);
-    while world.step().is_some_and(|event| !matches!(rule_id(world.as_ref(), &event), "publish" | "give-up"))
-    {
-    }
+    while world
+        .step()
+        .is_some_and(|event| !matches!(rule_id(world.as_ref(), &event), Some("publish" | "give-up")))
+    {}
     let delivered = world.now() + Duration::millis(2);
     run_to(world.as_mut(), delivered);
     vec![read_observable(world.as_ref(), "shop.reversed")]

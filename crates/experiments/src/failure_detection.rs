@@ -106,8 +106,8 @@ fn run_detectors(trial: &Trial<'_>) -> Vec<f64> {
         match rule_id(world.as_ref(), &event) {
             // A heartbeat that was in flight during the crash resets both detectors.
             _ if event.kind == EventKind::Delivered => (last_heartbeat, phi, fixed) = (event.at, None, None),
-            "suspect" => phi = Some(elapsed_ms),
-            "timeout" => fixed = Some(elapsed_ms),
+            Some("suspect") => phi = Some(elapsed_ms),
+            Some("timeout") => fixed = Some(elapsed_ms),
             _ => {}
         }
     }

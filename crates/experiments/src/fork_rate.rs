@@ -3,7 +3,7 @@
 use faultline_model::{Duration, Time};
 use faultline_sim::run_to;
 
-use crate::harness::{invoke, node_id, read_count};
+use crate::harness::{invoke, node_id, read_number};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -60,7 +60,7 @@ fn announce_block(trial: &Trial<'_>) -> Vec<f64> {
     let finder = node_id(world.as_ref(), "Attacker");
     invoke(world.as_mut(), finder, "mine");
     run_to(world.as_mut(), Time::ZERO + PROPAGATION);
-    vec![read_count(world.as_ref(), "M1", "node.branches.len")]
+    vec![read_number(world.as_ref(), "M1", "node.branches.len")]
 }
 
 fn curves(results: &Results) -> Vec<Curve> {

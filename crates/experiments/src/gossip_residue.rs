@@ -2,7 +2,8 @@
 
 use faultline_sim::EventKind;
 
-use crate::harness::{infection_round, rule_id, start_epidemic};
+use crate::gossip_harness::{infection_round, start_epidemic};
+use crate::harness::rule_id;
 use crate::{
     Arm, Axis, Claim, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial,
     Unit,
@@ -204,7 +205,7 @@ fn spread_rumor(trial: &Trial<'_>) -> Vec<f64> {
     while (mode == "push" || infective > 0)
         && let Some(event) = world.step()
     {
-        infective -= i32::from(rule_id(world.as_ref(), &event) == "lose-interest");
+        infective -= i32::from(rule_id(world.as_ref(), &event) == Some("lose-interest"));
         pushes += u32::from(event.kind == EventKind::Delivered && event.variant == "Push");
         if let Some(round) = infection_round(world.as_ref(), &event) {
             infected[event.node.index()] = true;

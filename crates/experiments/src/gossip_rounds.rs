@@ -2,7 +2,7 @@
 
 use faultline_model::NodeId;
 
-use crate::harness::{infection_round, start_epidemic};
+use crate::gossip_harness::{infection_round, start_epidemic};
 use crate::{
     Arm, Axis, Claim, ClaimTemplate, Curve, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };

@@ -26,7 +26,7 @@ pub(crate) fn read_field(world: &dyn AnyWorld, node: &str, path: &str) -> Option
 }
 
 /// Reads a numeric field of a node's state. Panics if the field is missing or not a number.
-pub(crate) fn read_count(world: &dyn AnyWorld, node: &str, path: &str) -> f64 {
+pub(crate) fn read_number(world: &dyn AnyWorld, node: &str, path: &str) -> f64 {
     let text = read_field(world, node, path).unwrap_or_else(|| panic!("{node} has no {path}"));
     text.parse().unwrap_or_else(|_| panic!("expected a number in {node}.{path}, found {text}"))
 }
@@ -39,25 +39,9 @@ pub(crate) fn read_millis(world: &dyn AnyWorld, node: &str, path: &str) -> f64 {
     duration.0 as f64 / 1e3
 }
 
-/// Returns the ID of the rule that `event` applied, or an empty string if it applied none.
-pub(crate) fn rule_id(world: &dyn AnyWorld, event: &Event) -> &'static str {
-    event.rule.and_then(|rule| world.metadata().rule(rule)).map_or("", |rule| rule.id)
-}
-
-/// The default length of a gossip round.
-const GOSSIP_ROUND_US: f64 = 100_000.0;
-
-/// Builds a gossip world and injects an update at the first site. Latency is a tenth of a round.
-pub(crate) fn start_epidemic(trial: &Trial<'_>, sites: u16, knobs: &[(&str, &str)]) -> Box<dyn AnyWorld> {
-    let mut world = trial.world("gossip", sites, &[&[("latency", "constant 10ms")], knobs].concat());
-    invoke(world.as_mut(), NodeId(0), "write k1=news");
-    world
-}
-
-/// Returns the current round if `event` is a site learning the update.
-pub(crate) fn infection_round(world: &dyn AnyWorld, event: &Event) -> Option<f64> {
-    let is_infection = rule_id(world, event) == "learn";
-    is_infection.then(|| (event.at.0 as f64 / GOSSIP_ROUND_US).floor())
+/// Returns the ID of the rule that `event` applied, or `None` if it applied none.
+pub(crate) fn rule_id(world: &dyn AnyWorld, event: &Event) -> Option<&'static str> {
+    event.rule.and_then(|rule| world.metadata().rule(rule)).map(|rule| rule.id)
 }
 
 /// Reads a numeric observable. Panics if it's missing or not a number.

@@ -33,6 +33,7 @@ mod farm_messages;
 mod file_distribution;
 mod fork_rate;
 mod gfs_recovery;
+mod gossip_harness;
 mod gossip_merkle;
 mod gossip_residue;
 mod gossip_rounds;

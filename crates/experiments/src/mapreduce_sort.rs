@@ -128,7 +128,7 @@ fn run_trial(trial: &Trial<'_>, scale: u32) -> Vec<f64> {
     }
     loop {
         let event = world.step().expect("the coordinator pings until the job finishes");
-        if rule_id(world, &event) == "finish" {
+        if rule_id(world, &event) == Some("finish") {
             assert_eq!(world.violation(None), None, "the output should match a sequential run");
             return vec![STARTUP_MS + event.at.0 as f64 / 1e3];
         }

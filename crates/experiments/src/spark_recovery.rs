@@ -90,7 +90,7 @@ fn k_means(trial: &Trial<'_>) -> Vec<f64> {
     let (mut seconds, mut started) = (vec![], world.now());
     while seconds.len() < PUBLISHED_SECS.len() {
         let event = world.step().expect("the job is still running");
-        if rule_id(world.as_ref(), &event) != "finish-pass" {
+        if rule_id(world.as_ref(), &event) != Some("finish-pass") {
             continue;
         }
         seconds.push(event.at.since(started).0 as f64 / 1e6);

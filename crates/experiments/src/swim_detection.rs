@@ -76,7 +76,7 @@ fn detection(trial: &Trial<'_>) -> Vec<f64> {
     world.apply(&Action::Crash(NodeId(0))).expect("node is running");
     loop {
         let event = world.step().expect("protocol periods never stop");
-        if rule_id(world.as_ref(), &event) == "declare" {
+        if rule_id(world.as_ref(), &event) == Some("declare") {
             let period = event.at.0 / PERIOD_US - 2;
             return vec![period as f64, f64::from(messages) / f64::from(members)];
         }

@@ -57,7 +57,7 @@ fn spread(trial: &Trial<'_>) -> Vec<f64> {
             let count = informed.iter().filter(|informed| **informed).count();
             fractions.push(count as f64 / f64::from(MEMBERS - 1));
         }
-        if ["declare", "learn-faulty"].contains(&rule_id(world.as_ref(), &event)) {
+        if matches!(rule_id(world.as_ref(), &event), Some("declare" | "learn-faulty")) {
             informed[event.node.index()] = true;
             first_detection = first_detection.or(Some(event.at.0));
         }

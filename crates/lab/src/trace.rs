@@ -8,8 +8,13 @@ pub(crate) struct Access {
     pub kind: AccessKind,
     /// The line in each active function, innermost first.
     pub stack: Vec<u32>,
-    /// The keys that lead to the collection that was read or the field that was assigned, or the name of the method.
-    pub path: Vec<String>,
+    /// The thing accessed, which depends on `kind`:
+    ///
+    /// - `Read`: the keys from `node.state` to the collection that was read
+    /// - `Write`: the keys from `node.state` to the field, set or map that changed
+    /// - `Effect`: a single element, the name of the API method
+    #[serde(rename = "path")]
+    pub target: Vec<String>,
     /// The state after a write, as canonical JSON.
     pub state: String,
 }

@@ -95,6 +95,11 @@ impl<'a, P: Protocol> GlobalState<'a, P> {
         self.nodes().filter_map(|(id, state, is_up)| is_up.then_some((id, state)))
     }
 
+    /// Returns `true` if a node is up.
+    pub fn is_up(&self, id: NodeId) -> bool {
+        (self.node)(id).1
+    }
+
     /// Converts a reading of a node's monotonic clock to microseconds of true time.
     pub fn true_time(&self, id: NodeId, reading: Time) -> u64 {
         (self.clock)(id).true_time(reading, self.now).0

@@ -62,7 +62,7 @@ pub use file::RunFile;
 pub use plan::{Plan, PlanEntry, PlanError, PlanLine, PlanState, PlanView};
 pub use predicate::{CompareOp, CountRange, Evaluation, Moment, Predicate, PredicateError, Progress};
 pub use run::{Intervention, Run, RunError, Scenario};
-pub use script::{Player, Script, ScriptError, ScriptFailure, describe_action, export, perform};
+pub use script::{Script, ScriptError, ScriptFailure, ScriptRunner, describe_action, export, perform};
 pub use setup::Setup;
 pub use system::System;
 pub use timeline::{

@@ -48,7 +48,7 @@ pub(crate) use parse::is_name;
 
 pub use parse::ScriptError;
 pub use resolve::{describe_action, export};
-pub use run::{FailureReason, PerformError, PlayedLine, Player, ScriptFailure, Transcript, perform};
+pub use run::{FailureReason, PerformError, PlayedLine, ScriptFailure, ScriptRunner, Transcript, perform};
 
 /// A parsed script.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -170,16 +170,30 @@ pub struct Condition {
 /// An atomic test on the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Test {
-    /// `S1.log.3.term = 2`: the node, path, operator and value.
-    Field(String, String, CompareOp, String),
+    /// `S1.log.3.term = 2`
+    Field {
+        /// The node's name.
+        node: String,
+        /// The dot-separated path into the node's state.
+        path: String,
+        /// The comparison operator.
+        op: CompareOp,
+        /// The value to compare with.
+        value: String,
+    },
     /// `leader` (at least one) or `2 leader` (exactly two).
     Role(Option<u32>, String),
     /// `violated election-safety`
     Violated(String),
     /// `holds election-safety`
     Holds(String),
-    /// `in flight S1->S3 Vote`: an optional link and an optional message kind.
-    InFlight(Option<(String, String)>, Option<String>),
+    /// `in flight S1->S3 Vote`
+    InFlight {
+        /// The names of the sender and the receiver, or `None` for any link.
+        link: Option<(String, String)>,
+        /// The message kind, or `None` for any kind.
+        kind: Option<String>,
+    },
     /// `quiet`
     Quiet,
     /// `time < 2s`
@@ -238,14 +252,14 @@ impl Condition {
     /// Converts the condition to the equivalent predicate.
     pub fn to_predicate(&self) -> Predicate {
         let predicate = match self.test.clone() {
-            Test::Field(node, path, op, value) => Predicate::Field { node, path, compare: op, value },
+            Test::Field { node, path, op, value } => Predicate::Field { node, path, compare: op, value },
             Test::Role(count, role) => Predicate::Role {
                 role,
                 amount: count.map_or(crate::CountRange::AT_LEAST_ONE, crate::CountRange::exactly),
             },
             Test::Violated(id) => Predicate::Violated(id),
             Test::Holds(id) => Predicate::Holds(id),
-            Test::InFlight(link, kind) => {
+            Test::InFlight { link, kind } => {
                 let (from, to) = link.unzip();
                 Predicate::InFlight { from, to, kind }
             }

@@ -15,7 +15,7 @@ use crate::platform::exchange::use_exchange;
 use crate::platform::worker::{LabError, LabWorker, empty_run, interpreter};
 use crate::session::{
     CurrentRun, Feature, Flow, Navigator, Playback, RunEditor, SessionError, Speed, StageSetup, ViewMode,
-    progress, use_controller, use_editor, use_navigator, use_playback, use_restrictions, use_run,
+    flight_fraction, use_controller, use_editor, use_navigator, use_playback, use_restrictions, use_run,
     use_stage_setup, use_view_mode,
 };
 use crate::stage::FreePlay;
@@ -390,7 +390,7 @@ fn drop_marker(timeline: &Timeline, number: u32) -> Option<DropMarker> {
     let EventKind::Lost(loss) = event.kind else { return None };
     let in_flight = timeline.world_after(number - 1).stage_view().in_flight;
     let message = in_flight.into_iter().find(|message| Some(message.msg_id) == event.msg_id)?;
-    let covered = progress(&message, event.at.0 as f64);
+    let covered = flight_fraction(&message, event.at.0 as f64);
     Some((message, covered, loss))
 }
 

@@ -2,7 +2,7 @@
 
 use faultline_catalog as catalog;
 use faultline_sim::script::{Command, Header, Line, Statement, Step};
-use faultline_sim::{Player, Restorer, Run, Scenario, Script, Timeline};
+use faultline_sim::{Restorer, Run, Scenario, Script, ScriptRunner, Timeline};
 
 /// Returns the scenario that a script starts from. Settings missing from its header come from `current`, or
 /// from the defaults if the script names a protocol.
@@ -95,7 +95,7 @@ impl ScriptReplay {
                 return ReplayStatus::Pending;
             }
             let single_line = Script { lines: vec![line.clone()] };
-            if let Some(Err(failure)) = Player::new(&single_line).step(&mut self.timeline) {
+            if let Some(Err(failure)) = ScriptRunner::new(&single_line).step(&mut self.timeline) {
                 let number = self.next + 1;
                 return ReplayStatus::Stopped(format!(
                     "line {number}: `{}`: {}",

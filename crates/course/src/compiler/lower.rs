@@ -128,7 +128,7 @@ impl BlockContext<'_> {
     pub fn refer_to_fields(&self, script: &Script) {
         for (_, step) in script.steps() {
             if let Command::Expect(condition) | Command::RunUntil(condition) = &step.command
-                && let Test::Field(node, path, ..) = &condition.test
+                && let Test::Field { node, path, .. } = &condition.test
             {
                 self.refer_to_field(node, path);
             }

@@ -223,7 +223,7 @@ fn peer_summary(peer: &Peer, display: &DisplayState, knobs: &Knobs) -> NodeSumma
 /// Returns the pieces that are on their way to `peer`, each with its sender.
 fn arriving(peer: &Peer, global: &Global<'_>) -> impl Iterator<Item = (NodeId, Piece)> {
     peer.neighbors.iter().filter_map(|(&from, neighbor)| {
-        let download = neighbor.download.filter(|download| download.has_begun() && (global.node)(from).1)?;
+        let download = neighbor.download.filter(|download| download.has_begun() && global.is_up(from))?;
         Some((from, download.piece))
     })
 }

@@ -79,7 +79,7 @@ impl ProtocolDisplay for FailureDetector {
         let unnoticed = monitor
             .peers
             .iter()
-            .filter(|&(&id, peer)| !(global.node)(id).1 && current_silence(peer).suspected.is_none());
+            .filter(|&(&id, peer)| !global.is_up(id) && current_silence(peer).suspected.is_none());
         let unnoticed_us = unnoticed
             .map(|(_, peer)| global.now.0.saturating_sub(global.true_time(id, peer.last_heartbeat)))
             .max();

@@ -44,9 +44,8 @@ fn check_detector(
 ) -> Verdict {
     let id = global.cast.node_with_role("monitor");
     let (FailureDetector::Monitor(monitor), true) = (global.node)(id) else { return Ok(()) };
-    let is_misjudged = |&(&id, peer): &(&NodeId, &PeerState)| {
-        (global.node)(id).1 == is_up && detector(peer).suspects == is_up
-    };
+    let is_misjudged =
+        |&(&id, peer): &(&NodeId, &PeerState)| global.is_up(id) == is_up && detector(peer).suspects == is_up;
     let misjudged: Vec<NodeId> = monitor.peers.iter().filter(is_misjudged).map(|(&id, _)| id).collect();
     if misjudged.is_empty() {
         return Ok(());

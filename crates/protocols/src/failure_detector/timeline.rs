@@ -98,7 +98,7 @@ pub(super) fn lanes(global: &GlobalState<'_, FailureDetector>) -> Option<Lanes> 
                 bars.push(gap);
             }
             if let Some(start) = suspected {
-                let card = if end.is_some() || (global.node)(node).1 { &mistaken } else { &detected };
+                let card = if end.is_some() || global.is_up(node) { &mistaken } else { &detected };
                 bars.push(Bar { start, end, card: card.clone() });
             }
         }

@@ -21,7 +21,7 @@ pub(super) fn judge(
     let find = |is_up: bool, is_suspected: bool| {
         let mut peers = monitor.peers.iter();
         let (&id, _) = peers.find(|&(&id, peer)| {
-            (global.node)(id).1 == is_up && current_silence(peer).suspected.is_some() == is_suspected
+            global.is_up(id) == is_up && current_silence(peer).suspected.is_some() == is_suspected
         })?;
         Some((id, global.name(id)))
     };

@@ -25,10 +25,18 @@ pub struct DisplayState {
     replayed: u64,
     /// The number of blocks that recovery has found up to date.
     skipped: u64,
-    /// For each block, the version in the latest record that recovery handled, and whether it was skipped.
-    handled: PerDirectory<Option<(u64, bool)>>,
+    /// For each block, the latest record that recovery handled.
+    handled: PerDirectory<Option<HandledRecord>>,
     /// The block that recovery is working on, and its version in the log.
     replaying: Option<(Directory, u64)>,
+}
+
+/// A log record that recovery has replayed or skipped.
+#[derive(Clone, Copy, Debug)]
+struct HandledRecord {
+    /// The block's version in the record.
+    version: u64,
+    is_skipped: bool,
 }
 
 impl DisplayState {
@@ -41,7 +49,7 @@ impl DisplayState {
         let next = workstation.recovery.as_ref().and_then(|recovery| recovery.updates.as_ref()?.first());
         let next = next.map(|update| (update.directory, update.block.version));
         if let Some((directory, version)) = self.replaying.filter(|_| self.replaying != next) {
-            self.handled[directory] = Some((version, is_skipped));
+            self.handled[directory] = Some(HandledRecord { version, is_skipped });
             self.skipped += u64::from(is_skipped);
             self.replayed += u64::from(!is_skipped);
         }
@@ -86,9 +94,7 @@ impl ProtocolDisplay for Frangipani {
             let warn = |text: &str, id| Some(SystemVerdict::new(Tone::Warn, text, &[id]));
             match node {
                 Self::Workstation(workstation) => {
-                    if conditions.is_running(id)
-                        && Directory::ALL.iter().any(|&it| workstation.cache[it].dirty)
-                    {
+                    if conditions.is_running(id) && workstation.is_dirty() {
                         let text =
                             tr!("{name} has a change that is only in the cache", name = global.name(id));
                         verdict = SystemVerdict::new(Tone::Neutral, text, &[]);
@@ -272,11 +278,10 @@ fn block_cell(directory: Directory, block: &Block, is_dirty: bool) -> Cell {
 }
 
 fn workstation_summary(workstation: &Workstation, knobs: &Knobs) -> NodeSummary {
-    let is_dirty = Directory::ALL.iter().any(|&directory| workstation.cache[directory].dirty);
     let (role, mood) = match (&workstation.recovery, workstation.jobs.is_empty()) {
         (Some(_), _) => (msg!("recovering"), Mood::Busy),
         (None, false) => (msg!("waiting"), Mood::Busy),
-        (None, true) if is_dirty => (msg!("unsaved changes"), Mood::Fine),
+        (None, true) if workstation.is_dirty() => (msg!("unsaved changes"), Mood::Fine),
         (None, true) => (msg!("workstation"), Mood::Fine),
     };
     let blocks = Directory::ALL.map(|directory| {
@@ -386,7 +391,7 @@ fn changes(global: &Global<'_>) -> Option<Graph> {
         Frangipani::Petal(petal) => Some(petal),
         _ => None,
     })?;
-    if global.params.log { recovery(global, petal) } else { write_back(global, petal) }
+    if global.params.log { recovery_graph(global, petal) } else { write_back_graph(global, petal) }
 }
 
 /// Returns a card with the names of a directory's files.
@@ -396,7 +401,7 @@ fn directory_card(directory: Directory, block: &Block) -> Card {
 }
 
 /// Draws each block next to the first workstation's copy, which is dashed until it has been written back.
-fn write_back(global: &Global<'_>, petal: &Petal) -> Option<Graph> {
+fn write_back_graph(global: &Global<'_>, petal: &Petal) -> Option<Graph> {
     let (name, workstation, is_up) = global.nodes().find_map(|(id, node, is_up)| match node {
         Frangipani::Workstation(workstation) => Some((global.name(id), workstation, is_up)),
         _ => None,
@@ -420,7 +425,7 @@ fn write_back(global: &Global<'_>, petal: &Petal) -> Option<Graph> {
 
 /// Draws each block next to the latest record for it in a crashed workstation's log, with recovery's verdict.
 /// If the log ends with a move, that is drawn as its two halves, without version numbers.
-fn recovery(global: &Global<'_>, petal: &Petal) -> Option<Graph> {
+fn recovery_graph(global: &Global<'_>, petal: &Petal) -> Option<Graph> {
     let log = petal.logs.iter().rfind(|log| global.live_nodes().all(|(id, _)| id != log.lease.holder))?;
     let name = global.name(log.lease.holder);
     let moved = log.records.last().and_then(|record| match &record.op {
@@ -445,8 +450,8 @@ fn recovery(global: &Global<'_>, petal: &Petal) -> Option<Graph> {
         });
         let Some((record, version)) = latest else { continue };
         let is_skipped = global.live_nodes().find_map(|(id, _)| {
-            let (handled, is_skipped) = global.display(id).handled[directory]?;
-            (handled == version).then_some(is_skipped)
+            let handled = global.display(id).handled[directory]?;
+            (handled.version == version).then_some(handled.is_skipped)
         });
         let card = match moved {
             Some((source, file)) => {

@@ -339,7 +339,12 @@ impl Workstation {
     }
 
     fn is_clean(&self) -> bool {
-        self.log_tail.is_empty() && Directory::ALL.iter().all(|&directory| !self.cache[directory].dirty)
+        self.log_tail.is_empty() && !self.is_dirty()
+    }
+
+    /// Returns `true` if a cached block has changes that haven't been written back.
+    pub(super) fn is_dirty(&self) -> bool {
+        Directory::ALL.iter().any(|&directory| self.cache[directory].dirty)
     }
 
     /// Runs the oldest operation if its locks and blocks are at hand. Returns `true` if it ran.

@@ -36,7 +36,7 @@ fn columns(global: &Global<'_>) -> Vec<Column> {
     let mut columns = vec![];
     for chunk in last.saturating_sub(MAX_CHUNKS_SHOWN) + 1..=last {
         let replicas = up_to_date_replicas(global, chunk);
-        let live_replicas = replicas.iter().filter(|&&(id, _)| (global.node)(id).1).count();
+        let live_replicas = replicas.iter().filter(|&&(id, _)| global.is_up(id)).count();
         let agrees = |block| is_consistent(&replicas, block);
         let column = |block, is_consistent| Column { chunk, block, is_consistent, live_replicas };
         if u64::from(chunk) > global.params.chunks {
@@ -51,7 +51,7 @@ fn columns(global: &Global<'_>) -> Vec<Column> {
 
 /// Draws the progress of a clone, unless its source is down.
 fn clone_progress(global: &Global<'_>, node: NodeId, server: &Chunkserver, chunk: Handle) -> Option<Card> {
-    server.clones.get(&chunk).filter(|&&(source, _)| (global.node)(source).1)?;
+    server.clones.get(&chunk).filter(|&&(source, _)| global.is_up(source))?;
     let elapsed = global.now.0.saturating_sub(global.display(node).clone_starts.get(&chunk)?.0);
     let percent = (elapsed * 100 / global.params.clone_time().0.max(1)).min(99);
     Some(Card::new(format!("{percent}%")).hue(Hue::Teal))

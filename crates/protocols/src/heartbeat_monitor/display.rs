@@ -37,7 +37,7 @@ impl ProtocolDisplay for HeartbeatMonitor {
         };
         vec![
             Observable::new("monitor.alarms", dead.len()),
-            Observable::new("monitor.false-alarms", dead.iter().filter(|&&id| (global.node)(id).1).count()),
+            Observable::new("monitor.false-alarms", dead.iter().filter(|&&id| global.is_up(id)).count()),
             Observable::new("monitor.timeout-ms", global.params.timeout.0 / 1_000),
             Observable::new("request.status", status),
         ]

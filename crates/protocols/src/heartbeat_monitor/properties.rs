@@ -101,7 +101,7 @@ fn check_monitor(
     let monitor = global.cast.node_with_role("monitor");
     let Some(dead) = view_of(global, monitor).map(View::dead) else { return Ok(()) };
     let mut servers = global.cast.of_role("server");
-    match servers.find(|&node| ((global.node)(node).1, dead.contains(&node)) == mistake) {
+    match servers.find(|&node| (global.is_up(node), dead.contains(&node)) == mistake) {
         None => Ok(()),
         Some(node) => violation(explain(global.name(node)), &[monitor, node]),
     }

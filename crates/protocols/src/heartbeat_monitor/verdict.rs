@@ -24,7 +24,7 @@ pub(super) fn judge(
         let server = global.name(id);
         let (tone, text) = match (conditions.is_running(id), dead.contains(&id)) {
             (true, true) => (Tone::Bad, tr!("{server} is running, but the monitor says it’s down")),
-            (false, true) if (global.node)(id).1 => {
+            (false, true) if global.is_up(id) => {
                 (Tone::Bad, tr!("{server} is only paused, but the monitor says it’s down"))
             }
             (false, false) => (Tone::Warn, tr!("{server} has stopped, but the monitor says it’s up")),

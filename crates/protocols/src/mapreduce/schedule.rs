@@ -80,7 +80,7 @@ fn card(global: &Global<'_>, node: NodeId, execution: &Execution, duration: Dura
     if execution.is_abandoned {
         return Card { text: String::new(), ..waiting().detail(tr!("no input")) };
     }
-    let (task, is_up) = (execution.task, (global.node)(node).1);
+    let (task, is_up) = (execution.task, global.is_up(node));
     let (Task::Map(number) | Task::Reduce(number)) = task;
     let name = if task.is_map() { tr!("map {number}") } else { tr!("reduce {number}") };
     let is_earlier =

@@ -102,7 +102,7 @@ impl Attacker {
         let Some(secret) = self.secret.take() else { return };
         let draft = std::mem::take(&mut self.draft);
         self.reveal(&secret, draft, cx);
-        if !self.node.chain.starts_with(&secret) && self.node.choose(secret, cx) {
+        if !self.node.chain.starts_with(&secret) && self.node.adopt_if_longer(secret, cx) {
             self.node.persist(cx);
         }
         self.attempts.extend(self.coin.take());

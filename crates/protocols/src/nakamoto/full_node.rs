@@ -96,11 +96,13 @@ impl FullNode {
     }
 
     fn on_blocks(&mut self, from: NodeId, blocks: Rc<[Block]>, cx: &mut Ctx<'_>) -> bool {
+        // No node sends an empty list, and the blocks are in order of height.
         let (first, last) = (&blocks[0], &blocks[blocks.len() - 1]);
         if self.find(last.height, last.hash()).is_some() {
             cx.because(KNOWN);
             return false;
         }
+        // Every node starts with the genesis block, so it's never sent and `first.height` is at least 1.
         let Some(parent) = self.find(first.height - 1, first.previous) else {
             cx.send_because(REQUEST_BLOCKS, from, Msg::GetBlocks(self.chain.locator()));
             return false;
@@ -117,7 +119,7 @@ impl FullNode {
             let missing = self.chain.blocks_after(self.chain.fork_height(&chain));
             cx.send(from, Msg::Blocks(missing.into()));
         }
-        let is_adopted = self.choose(chain, cx);
+        let is_adopted = self.adopt_if_longer(chain, cx);
         if is_adopted {
             self.gossip(&Msg::Blocks(blocks), Some(from), cx);
         }
@@ -141,7 +143,9 @@ impl FullNode {
     }
 
     /// Follows `other` if it has more work, and otherwise saves it as a branch. Returns `true` in the first case.
-    pub(super) fn choose(&mut self, other: Chain, cx: &mut Ctx<'_>) -> bool {
+    ///
+    /// With the `reorganize` knob off, a longer chain is adopted only if it extends the current one.
+    pub(super) fn adopt_if_longer(&mut self, other: Chain, cx: &mut Ctx<'_>) -> bool {
         let fork_height = self.chain.fork_height(&other);
         let depth = self.chain.height() - fork_height;
         self.branches.retain(|branch| !other.starts_with(branch));

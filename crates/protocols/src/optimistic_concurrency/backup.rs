@@ -11,6 +11,26 @@ pub(super) struct Record {
     pub(super) writes: Objects,
 }
 
+impl Record {
+    /// Raises the stamp to at least `stamp`. A later transaction doubles as a TRUNCATE for the previous one.
+    fn advance_to(&mut self, stamp: Stamp, objects: &mut Objects) {
+        if stamp.number > self.stamp.number {
+            self.apply_log(objects);
+        }
+        self.stamp = self.stamp.max(stamp);
+    }
+
+    /// Moves the logged writes into `objects`.
+    fn apply_log(&mut self, objects: &mut Objects) {
+        for (key, new) in std::mem::take(&mut self.writes).iter() {
+            // Different coordinators may truncate in any order.
+            if objects.get(key).is_none_or(|old| old.version < new.version) {
+                objects.insert(key.clone(), *new);
+            }
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Backup {
     pub(super) objects: Objects,
@@ -29,30 +49,29 @@ impl Backup {
         copies.any(|objects| objects.get(key).is_some_and(|object| object.version >= version))
     }
 
-    pub(super) fn on_record(&mut self, coordinator: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
+    pub(super) fn on_message(&mut self, coordinator: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         let (stamp, record) = (msg.stamp(), self.logs.entry(coordinator).or_default());
-        if stamp < record.stamp && !matches!(msg, Msg::RequestVote(_)) {
-            return cx.because(IGNORE);
-        }
-        // A record of a later transaction doubles as a TRUNCATE for the previous one.
-        if stamp.number > record.stamp.number || matches!(msg, Msg::Truncate(_)) {
-            for (key, new) in std::mem::take(&mut record.writes).iter() {
-                // Different coordinators may truncate in any order.
-                if self.objects.get(key).is_none_or(|old| old.version < new.version) {
-                    self.objects.insert(key.clone(), *new);
-                }
-            }
-        }
-        record.stamp = record.stamp.max(stamp);
         let (rule, reply) = match msg {
+            // A vote request gets an answer even if it's stale.
+            Msg::RequestVote(_) => {
+                record.advance_to(stamp, &mut self.objects);
+                (VOTE, Some(Msg::Vote(record.stamp, !record.writes.is_empty(), record.writes.clone())))
+            }
+            _ if stamp < record.stamp => return cx.because(IGNORE),
             Msg::CommitBackup(_, writes) => {
+                record.advance_to(stamp, &mut self.objects);
                 record.writes = writes;
                 (LOG, Some(Msg::Ack(stamp)))
             }
-            Msg::RequestVote(_) => {
-                (VOTE, Some(Msg::Vote(record.stamp, !record.writes.is_empty(), record.writes.clone())))
+            Msg::Truncate(_) => {
+                record.apply_log(&mut self.objects);
+                record.stamp = stamp;
+                (APPLY, None)
             }
-            _ => (APPLY, None),
+            _ => {
+                record.advance_to(stamp, &mut self.objects);
+                (APPLY, None)
+            }
         };
         cx.because(rule);
         cx.persist(Durable::Backup(self.clone()));

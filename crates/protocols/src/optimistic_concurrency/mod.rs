@@ -387,7 +387,7 @@ impl Protocol for OptimisticConcurrency {
         match self {
             Self::Coordinator(coordinator) => coordinator.on_reply(from, msg, cx),
             Self::Primary(primary) => primary.on_message(from, msg, cx),
-            Self::Backup(backup) => backup.on_record(from, msg, cx),
+            Self::Backup(backup) => backup.on_message(from, msg, cx),
         }
     }
 

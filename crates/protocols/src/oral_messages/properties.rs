@@ -41,6 +41,6 @@ fn validity(global: &Global<'_>) -> Verdict {
 }
 
 fn termination(global: &Global<'_>) -> Verdict {
-    let undecided = deciders(global, None).into_iter().find(|&id| (global.node)(id).1);
+    let undecided = deciders(global, None).into_iter().find(|&id| global.is_up(id));
     undecided.map_or(Ok(()), |id| violation(tr!("{node} hasn't decided yet", node = global.name(id)), &[id]))
 }

@@ -139,8 +139,11 @@ impl Driver {
     fn on_fetch_failed(&mut self, worker: NodeId, task: &Task, hosts: &[NodeId], cx: &mut Ctx<'_>) {
         cx.because(RESUBMIT);
         let excluded_before = self.failures.excluded.len();
-        let is_news = self.job.is_some()
-            && self.failures.record_fetch(worker, hosts, &Vec::from_iter(live(&self.workers)));
+        let mut is_informative = false;
+        if self.job.is_some() {
+            let live_workers = Vec::from_iter(live(&self.workers));
+            is_informative = self.failures.record_fetch(worker, hosts, &live_workers);
+        }
         if self.failures.excluded.len() > excluded_before {
             cx.because(EXCLUDE);
         }
@@ -148,7 +151,8 @@ impl Driver {
         if let (Source::Storage(rdd), [STORAGE]) = (&task.source, hosts) {
             self.checkpointed.remove(&rdd.partition(task.partition.index));
         }
-        if !is_news {
+        // Only a failure that teaches the scheduler nothing uses up one of the task's attempts.
+        if !is_informative {
             self.on_attempt_failed(task.partition, worker, Cause::Input, cx);
         }
     }
@@ -302,7 +306,8 @@ impl Driver {
                 hosts.map(|hosts| Source::Shuffle(start, hosts))
             };
             let checkpoint = knobs.checkpoint.rdd().filter(|rdd| (start..=first.rdd).contains(rdd));
-            if self.launch_stage(&wanted, action, checkpoint, stage_input.as_ref(), cx) {
+            let has_all_inputs = self.launch_stage(&wanted, action, checkpoint, stage_input.as_ref(), cx);
+            if has_all_inputs {
                 return;
             }
             wanted = parents().filter(|parent| !self.locations.contains_key(parent)).collect();
@@ -311,8 +316,9 @@ impl Driver {
     }
 
     /// Gives idle workers a task for each `wanted` partition that isn't running yet. A task starts from the
-    /// cache, the stage's `checkpoint` or `stage_input`, in order of preference. Returns `false` if a partition
-    /// has none of them.
+    /// cache, the stage's `checkpoint` or `stage_input`, in order of preference.
+    ///
+    /// Returns `true` if each of those partitions has such an input, even if no task could be launched.
     fn launch_stage(
         &mut self,
         wanted: &[Partition],

@@ -76,7 +76,7 @@ impl LineageView<'_, '_> {
         self.driver.workers.iter().find_map(|(&id, status)| {
             let task = status.task.as_ref()?;
             let position = task.pipeline().position(|step| step == partition)?;
-            let mut finished = (self.global.node)(id).1.then(|| self.finished_steps(id, task))?;
+            let mut finished = self.global.is_up(id).then(|| self.finished_steps(id, task))?;
             (position <= finished.len()).then(|| (id, finished.drain(position..).next()))
         })
     }

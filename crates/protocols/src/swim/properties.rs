@@ -46,15 +46,14 @@ pub(super) fn find_live_member_marked(
     health: Health,
 ) -> Option<(NodeId, NodeId)> {
     global.live_nodes().find_map(|(observer, member)| {
-        let marked =
-            member.members.iter().find(|&(&id, state)| state.health == health && (global.node)(id).1);
+        let marked = member.members.iter().find(|&(&id, state)| state.health == health && global.is_up(id));
         marked.map(|(&id, _)| (observer, id))
     })
 }
 
 /// Checks that each crash is unknown to at most `max_unaware(n)` of the `n` live members.
 fn check_detection(global: &GlobalState<'_, Swim>, max_unaware: fn(usize) -> usize) -> Verdict {
-    let down: Vec<NodeId> = global.cast.iter().map(|(id, _)| id).filter(|&id| !(global.node)(id).1).collect();
+    let down: Vec<NodeId> = global.cast.iter().map(|(id, _)| id).filter(|&id| !global.is_up(id)).collect();
     let members: Vec<(NodeId, &Swim)> = global.live_nodes().collect();
     for crashed in down {
         let has_detected = |member: &Swim| member.member_state(crashed).health == Health::Faulty;

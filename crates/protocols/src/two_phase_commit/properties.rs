@@ -131,7 +131,7 @@ fn coordinator_can_resolve(global: &Global<'_>, tx: TxId) -> bool {
 
 /// Checks for blocking, which is inherent to the protocol and occurs even with every rule enabled.
 fn non_blocking(global: &Global<'_>) -> Verdict {
-    let down: Vec<NodeId> = coordinators(global.cast).filter(|&node| !(global.node)(node).1).collect();
+    let down: Vec<NodeId> = coordinators(global.cast).filter(|&node| !global.is_up(node)).collect();
     // A majority of coordinators can always reach a decision.
     if (down.len() as u64) * 2 < global.params.coordinators {
         return Ok(());
@@ -145,7 +145,7 @@ fn non_blocking(global: &Global<'_>) -> Verdict {
                 _ => true,
             };
             if prepared.others.iter().all(in_doubt) {
-                let is_up = |&other: &NodeId| (global.node)(other).1;
+                let is_up = |&other: &NodeId| global.is_up(other);
                 let mut blocked: Vec<NodeId> = prepared.others.iter().copied().filter(is_up).collect();
                 blocked.push(id);
                 sort(&mut blocked);

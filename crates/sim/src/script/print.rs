@@ -176,14 +176,14 @@ impl Display for Condition {
             write!(f, "not ")?;
         }
         match &self.test {
-            Test::Field(node, path, op, value) => {
+            Test::Field { node, path, op, value } => {
                 write!(f, "{node}.{path} {} {}", operator_symbol(*op), RestOfLine(value))
             }
             Test::Role(None, role) => write!(f, "{}", Token(role)),
             Test::Role(Some(count), role) => write!(f, "{count} {}", Token(role)),
             Test::Violated(id) => write!(f, "violated {id}"),
             Test::Holds(id) => write!(f, "holds {id}"),
-            Test::InFlight(link, kind) => {
+            Test::InFlight { link, kind } => {
                 write!(f, "in flight")?;
                 link.iter().try_for_each(|(from, to)| write!(f, " {from}->{to}"))?;
                 kind.iter().try_for_each(|kind| write!(f, " {kind}"))

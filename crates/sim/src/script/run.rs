@@ -14,7 +14,7 @@ pub const MAX_UNTIL_DURATION: Duration = Duration::secs(3_600);
 
 /// An interpreter that executes a script one line at a time.
 #[derive(Clone, Debug)]
-pub struct Player<'s> {
+pub struct ScriptRunner<'s> {
     script: &'s Script,
     /// The index of the next line.
     next: usize,
@@ -130,9 +130,9 @@ impl Script {
     ///
     /// Stops at the first statement that fails. The timeline keeps the events up to that point.
     pub fn run(&self, timeline: &mut Timeline) -> Result<Transcript, ScriptFailure> {
-        let mut player = Player::new(self);
+        let mut runner = ScriptRunner::new(self);
         let mut transcript = Transcript::default();
-        while let Some(result) = player.step(timeline) {
+        while let Some(result) = runner.step(timeline) {
             transcript.lines.push(result?);
         }
         transcript.check_count =
@@ -141,10 +141,10 @@ impl Script {
     }
 }
 
-impl<'s> Player<'s> {
-    /// Creates a player positioned before the first line.
-    pub fn new(script: &'s Script) -> Player<'s> {
-        Player { script, next: 0 }
+impl<'s> ScriptRunner<'s> {
+    /// Creates a runner positioned before the first line.
+    pub fn new(script: &'s Script) -> ScriptRunner<'s> {
+        ScriptRunner { script, next: 0 }
     }
 
     /// Returns the 1-based line number of the next statement, or `None` at the end of the script.
@@ -181,7 +181,7 @@ pub fn perform(timeline: &mut Timeline, command: &str) -> Result<PlayedLine, Per
     if script.lines.len() != 1 || script.steps().count() != 1 {
         return Err(PerformError::NotSingleCommand);
     }
-    match Player::new(&script).step(timeline) {
+    match ScriptRunner::new(&script).step(timeline) {
         Some(result) => result.map_err(PerformError::from),
         None => Err(PerformError::NotSingleCommand),
     }

@@ -202,12 +202,12 @@ fn condition() -> impl Strategy<Value = Condition> {
     let link = prop::option::of((name(), name()));
     let time = || duration().prop_map(|duration| Time(duration.0));
     let test = prop_oneof![
-        (name(), path, op, text()).prop_map(|(node, path, op, value)| Test::Field(node, path, op, value)),
+        (name(), path, op, text()).prop_map(|(node, path, op, value)| Test::Field { node, path, op, value }),
         (prop::option::of(0u32..=100_000), prop_oneof![name(), text()])
             .prop_map(|(count, role)| Test::Role(count, role)),
         name().prop_map(Test::Violated),
         name().prop_map(Test::Holds),
-        (link, prop::option::of(name())).prop_map(|(link, kind)| Test::InFlight(link, kind)),
+        (link, prop::option::of(name())).prop_map(|(link, kind)| Test::InFlight { link, kind }),
         Just(Test::Quiet),
         time().prop_map(Test::Before),
         time().prop_map(Test::AtOrAfter),

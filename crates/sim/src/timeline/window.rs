@@ -1,7 +1,8 @@
 //! Shortens a timeline at either end.
 //!
-//! Forgetting the past bounds the memory of a run that never ends. Only the cache is lost: event numbers and digests
-//! stay the same, and the interventions are kept, so the run can still be replayed from its first event.
+//! Forgetting the past bounds the memory of a run that never ends. It discards the earlier events and the branches
+//! that diverge among them. Event numbers and digests stay the same, and the remaining branches keep their
+//! interventions, so they can still be replayed from the first event.
 
 use std::rc::Rc;
 
@@ -34,15 +35,15 @@ impl Timeline {
         self.log = self.log.split_off((start - self.start()) as usize);
         self.seek_checkpoint.take_if(|world| world.event_count() < start);
 
-        let later_parent = |branch: &Branch| branch.parent.filter(|_| branch.base >= start);
+        let retained_parent = |branch: &Branch| branch.parent.filter(|_| branch.base >= start);
         let mut root = self.current;
-        while let Some(parent) = later_parent(&self.branches[root]) {
+        while let Some(parent) = retained_parent(&self.branches[root]) {
             root = parent;
         }
         // A parent precedes its children, so its new index is known by the time that they need it.
         let mut new_indexes: Vec<Option<usize>> = vec![];
         for (index, mut branch) in std::mem::take(&mut self.branches).into_iter().enumerate() {
-            branch.parent = later_parent(&branch).and_then(|parent| new_indexes[parent]);
+            branch.parent = retained_parent(&branch).and_then(|parent| new_indexes[parent]);
             let is_kept = index == root || branch.parent.is_some();
             new_indexes.push(is_kept.then_some(self.branches.len()));
             if is_kept {

@@ -6,8 +6,8 @@ use common::{any_action, environment, observable_state, setup, timeline, world};
 use faultline_model::{Duration, Environment, Latency, NodeId, Probability, Time};
 use faultline_sim::script::FailureReason;
 use faultline_sim::{
-    Action, ActionCounts, AnyWorld, Player, Scenario, Script, Timeline, World, describe_action, export, link,
-    perform,
+    Action, ActionCounts, AnyWorld, Scenario, Script, ScriptRunner, Timeline, World, describe_action, export,
+    link, perform,
 };
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -361,16 +361,16 @@ fn run_until_times_out() {
 #[test]
 fn player_steps_through_lines() {
     let script = script("# start\nrun 3 events\n\ncrash S9\nexpect not quiet # soon\n");
-    let mut player = Player::new(&script);
+    let mut runner = ScriptRunner::new(&script);
     let mut run = steady_timeline(7);
-    assert_eq!(player.next_line(), Some(2));
-    let played = player.step(&mut run).unwrap().unwrap();
+    assert_eq!(runner.next_line(), Some(2));
+    let played = runner.step(&mut run).unwrap().unwrap();
     assert_eq!((played.line, played.events), (2, 0..3));
-    assert_eq!(player.step(&mut run).unwrap().unwrap_err().line, 4);
-    assert_eq!(player.next_line(), Some(5));
-    assert!(player.step(&mut run).is_some());
-    assert_eq!(player.next_line(), None);
-    assert!(player.step(&mut run).is_none());
+    assert_eq!(runner.step(&mut run).unwrap().unwrap_err().line, 4);
+    assert_eq!(runner.next_line(), Some(5));
+    assert!(runner.step(&mut run).is_some());
+    assert_eq!(runner.next_line(), None);
+    assert!(runner.step(&mut run).is_none());
 }
 
 #[test]

@@ -17,11 +17,12 @@ pub struct Histogram {
 
 impl Histogram {
     pub fn record(&mut self, value: Duration) {
-        let shift = (value.0 | 1).ilog2().saturating_sub(PRECISION);
-        let index = (u64::from(shift << PRECISION) + (value.0 >> shift)) as usize;
+        let index = bucket_index(value);
         self.buckets.resize(self.buckets.len().max(index + 1), 0);
         self.buckets[index] += 1;
-        (self.count, self.sum, self.max) = (self.count + 1, self.sum + value, self.max.max(value));
+        self.count += 1;
+        self.sum = self.sum + value;
+        self.max = self.max.max(value);
     }
 
     pub fn mean(&self) -> Option<Duration> {
@@ -30,10 +31,11 @@ impl Histogram {
 
     /// Returns the nearest-rank percentile, given in thousandths, or `None` if there are no values.
     pub fn percentile(&self, per_mille: u64) -> Option<Duration> {
-        let (rank, mut seen) = ((self.count * per_mille).div_ceil(1_000).max(1), 0);
+        let rank = (self.count * per_mille).div_ceil(1_000).max(1);
         if rank == self.count {
             return Some(self.max);
         }
+        let mut seen = 0;
         let index = self.buckets.iter().position(|count| {
             seen += count;
             seen >= rank
@@ -41,7 +43,9 @@ impl Histogram {
         Some(midpoint(index).min(self.max))
     }
 
-    /// Returns the values that have been recorded since it was `earlier`.
+    /// Returns the values recorded after `earlier`, which must be a previous copy of this histogram.
+    ///
+    /// The result's `max` is approximate: it's the midpoint of the highest nonempty bucket.
     pub fn since(&self, earlier: &Histogram) -> Histogram {
         let mut buckets = self.buckets.clone();
         buckets.iter_mut().zip(&earlier.buckets).for_each(|(count, earlier)| *count -= earlier);
@@ -53,6 +57,11 @@ impl Histogram {
             max,
         }
     }
+}
+
+fn bucket_index(value: Duration) -> usize {
+    let shift = (value.0 | 1).ilog2().saturating_sub(PRECISION);
+    (u64::from(shift << PRECISION) + (value.0 >> shift)) as usize
 }
 
 fn midpoint(bucket: usize) -> Duration {

@@ -100,14 +100,14 @@ impl Call {
 
     /// Returns the first line that looks at a collection.
     pub fn first_read(&self, path: &[String]) -> Option<u32> {
-        let is_read = |access: &&Access| access.kind == AccessKind::Read && access.path.starts_with(path);
+        let is_read = |access: &&Access| access.kind == AccessKind::Read && access.target.starts_with(path);
         self.accesses().iter().find(is_read)?.helper_line()
     }
 
     /// Returns the last line that looks at a collection before the handler acts on what it saw.
     pub fn line_consulting(&self, path: &[String]) -> Option<u32> {
         let accesses = self.accesses();
-        let is_read = |access: &&Access| access.kind == AccessKind::Read && access.path.starts_with(path);
+        let is_read = |access: &&Access| access.kind == AccessKind::Read && access.target.starts_with(path);
         let reads = accesses.iter().skip_while(|access| !is_read(access));
         reads.take_while(|access| access.kind == AccessKind::Read).filter(is_read).last()?.helper_line()
     }

@@ -353,10 +353,10 @@ fn show(entry: &Json) -> String {
 fn line_committing(call: &Call) -> Option<u32> {
     let accesses = call.accesses();
     let emit =
-        accesses.iter().position(|access| access.kind == AccessKind::Effect && access.path == ["emit"])?;
+        accesses.iter().position(|access| access.kind == AccessKind::Effect && access.target == ["emit"])?;
     // The leader's indexes for its followers are one level further down.
     let writes = accesses[..emit].iter().filter(|access| access.kind == AccessKind::Write);
-    let write = writes.min_by_key(|access| access.path.len())?;
+    let write = writes.min_by_key(|access| access.target.len())?;
     let callers = write.stack.get(1..)?;
     callers.first().filter(|_| accesses[emit].stack.get(1..) == Some(callers)).copied().or(write.line())
 }

@@ -45,7 +45,7 @@ fn in_flight(reader: &mut Reader<'_>) -> ParseResult<Test> {
         link = Some((from, to.name));
     }
     let kind = if reader.is_at_end() { None } else { Some(reader.name("a message kind")?) };
-    Ok(Test::InFlight(link, kind))
+    Ok(Test::InFlight { link, kind })
 }
 
 fn comparison_or_role(reader: &mut Reader<'_>) -> ParseResult<Test> {
@@ -74,7 +74,7 @@ fn comparison_or_role(reader: &mut Reader<'_>) -> ParseResult<Test> {
         );
     }
     let value = reader.rest_of_line("a value, such as leader or 2")?;
-    Ok(Test::Field(node.to_owned(), path.to_owned(), op, value))
+    Ok(Test::Field { node: node.to_owned(), path: path.to_owned(), op, value })
 }
 
 fn operator(reader: &mut Reader<'_>) -> ParseResult<CompareOp> {
