@@ -46,7 +46,8 @@ pub fn failures(spec: &Spec) -> Vec<String> {
 }
 
 fn has_slow_counterexample(spec: &Spec, role: &str) -> bool {
-    let path = format!("{}/scripts/{}/{role}-loses-disk.txt", env!("CARGO_MANIFEST_DIR"), spec.info.slug);
+    let folder = spec.info.slug.replace('-', "_");
+    let path = format!("{}/src/{folder}/scripts/{role}-loses-disk.txt", env!("CARGO_MANIFEST_DIR"));
     std::fs::read_to_string(path).is_ok_and(|script| {
         script.contains(&format!("run {SLOW}\nrestart ")) && script.contains("expect violated")
     })

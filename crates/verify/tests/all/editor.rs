@@ -235,11 +235,9 @@ fn block_skeletons_compile() {
         let filled: String = rest.split("${").map(|part| part.replacen('}', "", 1)).collect();
         format!("```{head}{filled}\n\n").replace("at: node", "at: S1")
     };
-    let step = [
-        "stage", "before", "script", "explain", "predict", "outcome", "notes", "again", "dial", "task",
-        "goal",
-    ];
-    let sections = [("Summary", "summary"), ("Quiz", "quiz"), ("Sources", "source")];
+    let step =
+        ["stage", "before", "script", "explain", "predict", "outcome", "notes", "again", "task", "goal"];
+    let sections = [("Two", "dial"), ("Summary", "summary"), ("Quiz", "quiz"), ("Sources", "source")];
     let rest = sections.map(|(title, block)| format!("## {title}\n\n{}", skeleton(block)));
     let text = file(&format!("## One\n\n{}{}", step.map(skeleton).concat(), rest.concat()));
     compile("a.md", &text).unwrap_or_else(|error| panic!("{error}\n{text}"));
