@@ -136,7 +136,7 @@ impl<'a> Logs<'a> {
         // If the handler assigns a whole new log, the line that built it from the old one says more.
         let builder = write
             .as_ref()
-            .filter(|it| it.path == self.layout.path())
+            .filter(|it| it.target == self.layout.path())
             .and_then(|_| call.line_consulting(self.layout.path()));
         (text, builder.or_else(|| write?.line()))
     }
