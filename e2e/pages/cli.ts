@@ -7,7 +7,7 @@ const target = process.env.CARGO_TARGET_DIR ?? join(root, 'target');
 
 /** Returns the latest modification time of the CLI's source files. */
 function lastSourceChange(): number {
-  const crates = ['model', 'sim', 'protocols', 'check', 'catalog', 'scene', 'lessons', 'lab', 'cli'].map((name) => join(root, 'crates', name, 'src'));
+  const crates = ['model', 'sim', 'protocols', 'check', 'catalog', 'scene', 'course', 'player', 'verify', 'lab', 'cli'].map((name) => join(root, 'crates', name, 'src'));
   const files = crates.flatMap((directory) => readdirSync(directory, { recursive: true, withFileTypes: true }));
   // Cargo doesn't rebuild the binary when only a protocol's data or a test module changes.
   const sources = files.filter((file) => /\.(rs|js)$/.test(file.name) && file.name !== 'tests.rs' && basename(file.parentPath) !== 'tests');
