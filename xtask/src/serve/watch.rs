@@ -27,7 +27,7 @@ const SOURCES: &[&str] = &[
 ];
 
 /// The sources that only the page generator reads, so that changing them needs no compilation.
-const PAGE_SOURCES: &[&str] = &["content", "docs", "locales", "scripts", "style", "xtask/templates"];
+const PAGE_SOURCES: &[&str] = &["content", "docs", "locales", "scripts", "style"];
 
 /// The data that is compiled in, although files like it aren't. An experiment replays the two golden scripts.
 const COMPILED_SOURCES: &[&str] = &[

@@ -7,10 +7,6 @@ use serde_json::json;
 
 use super::Page;
 
-/// The values substituted for the placeholders in the lesson template.
-const PLACEHOLDERS: [(&str, &str); 4] =
-    [("slug", "my-lesson"), ("title", "My lesson"), ("chapter", "9"), ("protocol", "raft")];
-
 /// Generates the pages. The editor needs the course `outline` to resolve prerequisites, and the `compiled` lessons and
 /// playgrounds for its starting points.
 pub(super) fn pages<'a>(
@@ -18,9 +14,7 @@ pub(super) fn pages<'a>(
     compiled: impl Iterator<Item = &'a Lesson> + Clone,
 ) -> Result<Vec<Page>, CompileError> {
     let guide = content::read_repository_file("docs/authoring.md");
-    let template = content::read_repository_file("xtask/templates/lesson.md");
-    let starter =
-        PLACEHOLDERS.iter().fold(template, |text, (name, value)| text.replace(&format!("__{name}__"), value));
+    let starter = content::read_content_file("editor-template.md");
     let page = |path: &str, title: &str, description: &str, html: String| Page {
         path: path.to_owned(),
         title: format!("{title} · Faultline"),
@@ -83,7 +77,6 @@ mod tests {
             let (_, text) = pages[0].data.iter().find(|(name, _)| name == file).unwrap();
             let text = std::str::from_utf8(text).unwrap();
             compile(file, text).unwrap_or_else(|error| panic!("{error}"));
-            assert!(!text.contains("__"), "{file} has an unfilled placeholder");
         }
     }
 }

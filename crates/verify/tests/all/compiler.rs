@@ -340,6 +340,14 @@ fn lesson_template(protocol: &str) -> String {
 }
 
 #[test]
+fn the_editors_template_only_needs_more_content() {
+    let text = faultline_course::content::read_content_file("editor-template.md");
+    let report = faultline_verify::check(&compile("editor-template.md", &text).unwrap());
+    let failures: Vec<&str> = report.failures().map(|finding| finding.subject.as_str()).collect();
+    assert_eq!(failures, ["the last step", "the shape", "the quiz"], "{report}");
+}
+
+#[test]
 fn a_draft_is_excused_only_from_the_editorial_checks() {
     let check = |text: &str| faultline_verify::check(&compile("a.md", text).unwrap());
     let draft = lesson_template("paxos");
