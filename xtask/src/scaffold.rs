@@ -24,7 +24,9 @@ pub fn protocol(slug: &str) -> Result<()> {
         create(&format!("{folder}/{}", template.strip_prefix(&templates)?.display()), &template, &values)?;
     }
     register("crates/protocols/src/lib.rs", |lib| with_protocol(lib, slug))?;
-    println!("\nNext, give it a playground: cargo xtask new-lesson {slug} --chapter <number>");
+    println!(
+        "\nNext, give it a playground: cargo xtask new-lesson <lesson> --chapter <number> --protocol {slug}"
+    );
     Ok(())
 }
 
