@@ -60,7 +60,7 @@ impl StageEffects {
         self.is_celebrating.get()
     }
 
-    /// Throws confetti, anew on each call, or clears it away.
+    /// Starts a new burst of confetti, or clears it.
     pub fn set_celebrating(self, is_celebrating: bool) {
         self.is_celebrating.set(is_celebrating);
     }
