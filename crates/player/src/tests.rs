@@ -102,6 +102,7 @@ fn prediction_step() -> Step {
 
 fn goal(solution: &str, wrong_path: &str, mistake: &str) -> Goal {
     Goal {
+        conditions: vec![],
         id: "second".to_owned(),
         text: text("Get C2 the lock."),
         predicate: field("C2", "holder"),

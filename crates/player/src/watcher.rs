@@ -138,9 +138,16 @@ impl Watcher {
         self.start
     }
 
-    /// Returns the progress of a goal's event sequences, for [`Predicate::truth`].
+    /// Returns the progress of a goal's event sequences, for [`Predicate::evaluate`].
     pub fn progress(&self, goal: &str) -> Option<&Progress> {
         self.goals.iter().find(|(id, _)| id == goal).map(|(_, trigger)| &trigger.progress)
+    }
+
+    /// Returns whether each named condition of the goal with this index is met at the last observation, which was of `timeline`.
+    pub fn checklist(&self, goal: usize, timeline: &Timeline) -> Vec<bool> {
+        let Some((_, trigger)) = self.goals.get(goal) else { return vec![] };
+        let counts = ActionCounts::at_cursor(timeline);
+        trigger.predicate.checklist(&Moment::new(timeline.world(), &counts), &trigger.progress)
     }
 
     /// Processes the event at the cursor and reports the triggers that fired.

@@ -11,6 +11,8 @@ pub struct ActionCounts {
     by_verb: SortedMap<&'static str, u32>,
     /// The number of interventions that were faults.
     faults: u32,
+    /// The last value of each knob that has been tuned.
+    tuned: Vec<(String, String)>,
 }
 
 impl ActionCounts {
@@ -35,6 +37,15 @@ impl ActionCounts {
     pub fn record(&mut self, action: &Action) {
         *self.by_verb.entry(action.verb()).or_default() += 1;
         self.faults += u32::from(action.is_fault());
+        if let Action::Tune(knob, value) = action {
+            self.tuned.retain(|(earlier, _)| earlier != knob);
+            self.tuned.push((knob.clone(), value.clone()));
+        }
+    }
+
+    /// Returns the value that a knob was last tuned to, as it was written, or `None` if it hasn't been tuned.
+    pub fn tuned(&self, knob: &str) -> Option<&str> {
+        self.tuned.iter().find(|(name, _)| name == knob).map(|(_, value)| value.as_str())
     }
 
     /// Returns the number of interventions with the given verb.

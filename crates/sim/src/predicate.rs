@@ -11,9 +11,12 @@
 //!   - operation: { process: C1, call: "write x=1", result: ok }
 //!   - { fault: crash, at-most: 1 }                        # a script verb, or any
 //!   - in-flight: { from: S1, to: S3, kind: RequestVote }
+//!   - tuned: { knob: acks, to: all }
 //!   - { quiet: true }
 //!   - { before: 2s }                                      # or after
 //!   - then: [ { role: leader }, { role: leader, count: 0 } ]
+//!   - becomes: { role: leader }
+//!   - increases: database.queries
 //! ```
 //!
 //! Predicates can also be combined with `any` and `not`. The format is deliberately limited. For anything
@@ -77,6 +80,13 @@ pub enum Predicate {
         /// The allowed number of interventions.
         amount: CountRange,
     },
+    /// The last intervention that tuned a knob gave it this value.
+    Tuned {
+        /// The knob's name.
+        knob: String,
+        /// The value, as the intervention wrote it.
+        value: String,
+    },
     /// A matching message is in flight.
     InFlight {
         /// The sender, or `None` for any.
@@ -101,6 +111,10 @@ pub enum Predicate {
     /// The predicates held in order, each at a later event than the previous one. Once satisfied, the
     /// sequence stays satisfied. Its state is tracked in a [`Progress`].
     Then(Vec<Predicate>),
+    /// The predicate holds, and didn't before the last event.
+    Becomes(Box<Predicate>),
+    /// The last event increased the observable with this name, which is a count.
+    Increases(String),
 }
 
 /// An inclusive range of counts.
@@ -150,20 +164,11 @@ impl Predicate {
     /// The maximum total number of subpredicates, including the root.
     pub const MAX_PARTS: usize = 200;
 
-    /// Returns the property that this predicate requires to be violated, either directly or within an `all`.
-    pub fn violated_property(&self) -> Option<&str> {
-        match self {
-            Predicate::Violated(property) => Some(property),
-            Predicate::All(parts) => parts.iter().find_map(Predicate::violated_property),
-            _ => None,
-        }
-    }
-
     /// Returns the operands of a combinator, or an empty slice for an atomic predicate.
     pub fn parts(&self) -> &[Predicate] {
         match self {
             Predicate::All(parts) | Predicate::Any(parts) | Predicate::Then(parts) => parts,
-            Predicate::Not(part) => std::slice::from_ref(part),
+            Predicate::Not(part) | Predicate::Becomes(part) => std::slice::from_ref(part),
             _ => &[],
         }
     }
@@ -209,6 +214,13 @@ impl Predicate {
                 Err(PredicateError::UnknownObservable { name: prefix + path, known: names.join(", ") })
             }
             Predicate::Field { node: name, .. } => check_node(name),
+            Predicate::Increases(name) => {
+                let names: Vec<String> = world.observables().into_iter().map(|it| it.name).collect();
+                if names.contains(name) {
+                    return Ok(());
+                }
+                Err(PredicateError::UnknownObservable { name: name.clone(), known: names.join(", ") })
+            }
             Predicate::Operation { process, .. } => process.iter().try_for_each(check_node),
             Predicate::InFlight { from, to, .. } => from.iter().chain(to).try_for_each(check_node),
             Predicate::Violated(id) | Predicate::Holds(id) if !properties.contains(&id.as_str()) => {
@@ -226,10 +238,14 @@ impl Predicate {
         1 + self.parts().iter().map(Predicate::size).sum::<usize>()
     }
 
-    /// Returns the number of `then` sequences in this predicate, including itself.
-    fn sequence_count(&self) -> usize {
-        usize::from(matches!(self, Predicate::Then(_)))
-            + self.parts().iter().map(Predicate::sequence_count).sum::<usize>()
+    /// Returns `true` if the predicate itself depends on earlier moments, and so has a slot in a [`Progress`].
+    fn is_temporal(&self) -> bool {
+        matches!(self, Predicate::Then(_) | Predicate::Becomes(_) | Predicate::Increases(_))
+    }
+
+    /// Returns the number of temporal predicates in this one, including itself.
+    fn slot_count(&self) -> usize {
+        usize::from(self.is_temporal()) + self.parts().iter().map(Predicate::slot_count).sum::<usize>()
     }
 }
 

@@ -268,8 +268,11 @@ pub(super) struct GoalForm {
     pub id: SpannedText,
     /// The task as presented to the learner.
     pub text: SpannedText,
-    /// The condition that completes the goal.
-    pub predicate: Predicate,
+    /// The named conditions that complete the goal. The learner sees which of them are met.
+    #[serde(default)]
+    pub conditions: Vec<ConditionForm>,
+    /// A task's only condition, in place of `conditions`, if `text` already names it.
+    pub predicate: Option<Predicate>,
     /// Feedback for common mistakes in a task. The first match is displayed.
     #[serde(default)]
     pub tries: Vec<MistakeForm>,
@@ -281,6 +284,19 @@ pub(super) struct GoalForm {
     pub wrong: Option<SpannedText>,
     /// One sentence on what has just happened, displayed once a playground's dare is met.
     pub explain: Option<SpannedText>,
+}
+
+/// One of the conditions of a goal.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ConditionForm {
+    /// The condition as a short statement, such as "S1 has crashed".
+    pub says: String,
+    /// The predicate that meets it.
+    pub when: Predicate,
+    /// Whether the conditions above it have to hold first. They then stay met.
+    #[serde(default)]
+    pub later: bool,
 }
 
 /// A common mistake and its feedback.

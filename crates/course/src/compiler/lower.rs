@@ -11,8 +11,9 @@ use serde::de::DeserializeOwned;
 
 use super::error::{CompileResult, Diagnostic};
 use super::form::{
-    ChartForm, ChoiceForm, DialForm, FollowUpForm, GoalForm, LabelsForm, MistakeForm, NoteForm, OrderedMap,
-    PredictForm, QuizForm, SourceForm, SpannedText, TrialForm, VariantForm, VariantsForm,
+    ChartForm, ChoiceForm, ConditionForm, DialForm, FollowUpForm, GoalForm, LabelsForm, MistakeForm,
+    NoteForm, OrderedMap, PredictForm, QuizForm, SourceForm, SpannedText, TrialForm, VariantForm,
+    VariantsForm,
 };
 use super::resolve::{Name, Reference};
 use super::{locate, markdown, yaml};
@@ -112,6 +113,7 @@ impl BlockContext<'_> {
                     refer(Name::Node(node.clone()))
                 }
                 Predicate::Field { node, path, .. } => self.refer_to_field(node, path),
+                Predicate::Increases(name) => refer(Name::Field(name.clone())),
                 Predicate::InFlight { from, to, .. } => {
                     from.iter().chain(to).cloned().map(Name::Node).for_each(refer)
                 }
@@ -435,10 +437,17 @@ impl BlockContext<'_> {
             self.report(self.span_of_key("hints"), "a goal needs at least one hint");
         }
         self.refer(self.range.clone(), Name::Rules);
+        if form.predicate.is_some() != form.conditions.is_empty() {
+            self.report(
+                self.range.clone(),
+                "a goal needs either `conditions` or a `predicate`, but not both",
+            );
+        }
         Goal {
             id: self.identifier(form.id),
             text: self.inlines(&form.text),
-            predicate: self.predicate(form.predicate),
+            conditions: form.conditions.iter().map(|condition| condition.says.clone()).collect(),
+            predicate: self.predicate(form.predicate.unwrap_or_else(|| combine(&form.conditions))),
             mistakes: form.tries.into_iter().map(|form| self.mistake(form)).collect(),
             hints,
             solution: self.attempt(form.solution),
@@ -512,4 +521,12 @@ pub(super) fn labels(form: LabelsForm, base: &Labels) -> Labels {
 /// Formats a syntax error without its location, which is relative to the script.
 fn describe(ScriptError { message, help, .. }: &ScriptError) -> String {
     if help.is_empty() { message.clone() } else { format!("{message}; {help}") }
+}
+
+/// Returns the predicate of a goal's conditions: an `all`, or a sequence of them if some come later.
+fn combine(conditions: &[ConditionForm]) -> Predicate {
+    let groups = conditions.chunk_by(|_, next| !next.later);
+    let mut steps: Vec<_> =
+        groups.map(|group| Predicate::All(group.iter().map(|it| it.when.clone()).collect())).collect();
+    if steps.len() == 1 { steps.remove(0) } else { Predicate::Then(steps) }
 }

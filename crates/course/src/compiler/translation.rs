@@ -414,6 +414,7 @@ impl<'t> Translator<'t> {
         step.summary_labels.iter_mut().for_each(|name| self.text(name));
         for goal in &mut step.goals {
             self.inlines(&mut goal.text);
+            goal.conditions.iter_mut().for_each(|condition| self.text(condition));
             goal.mistakes.iter_mut().for_each(|mistake| self.inlines(&mut mistake.feedback));
             goal.hints.iter_mut().for_each(|hint| self.inlines(hint));
             self.inlines(&mut goal.explanation);

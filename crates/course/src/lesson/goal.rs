@@ -14,6 +14,9 @@ pub struct Goal {
     pub text: Vec<Inline>,
     /// The condition that completes the goal.
     pub predicate: Predicate,
+    /// The names of the predicate's parts, in the order of [`Predicate::checklist`]. Empty if `text` says it all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub conditions: Vec<String>,
     /// Common mistakes and their feedback. The first match is displayed.
     #[serde(rename = "tries")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

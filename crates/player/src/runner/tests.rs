@@ -32,6 +32,7 @@ fn crashes(count: u32) -> Predicate {
 
 fn goal(id: &str, predicate: Predicate) -> Goal {
     Goal {
+        conditions: vec![],
         id: id.to_owned(),
         text: text(id),
         predicate,

@@ -37,6 +37,9 @@ impl Predicate {
             Predicate::InFlight { from, to, kind } => {
                 describe_in_flight(cast, from.as_deref(), to.as_deref(), kind.as_deref())
             }
+            Predicate::Tuned { knob, value } => format!("the knob {knob} has been tuned to {value}"),
+            Predicate::Becomes(part) => format!("it becomes true that {}", part.nested_clause(cast)),
+            Predicate::Increases(name) => format!("the count {name} increases"),
             Predicate::Quiet => "nothing is in flight or pending".to_owned(),
             Predicate::Before(time) => format!("the time is before {time}"),
             Predicate::After(time) => format!("the time is {time} or later"),
@@ -59,7 +62,7 @@ impl Predicate {
         if self.parts().len() > 1 { format!("({clause})") } else { clause }
     }
 
-    /// Describes the actual state that the predicate tests. Returns an empty string for combinators.
+    /// Describes the actual state that the predicate tests. Returns an empty string if there is nothing to add.
     pub(super) fn describe_actual(&self, moment: &Moment<'_>) -> String {
         let cast = moment.world().cast();
         match self {
@@ -99,7 +102,7 @@ impl Predicate {
                 }
             },
             Predicate::Before(_) | Predicate::After(_) => format!("the time is {}", moment.world().now()),
-            Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) | Predicate::Then(_) => String::new(),
+            _ => String::new(),
         }
     }
 }

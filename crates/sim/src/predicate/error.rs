@@ -4,7 +4,7 @@ use super::Predicate;
 use crate::VERBS;
 
 /// The keys that select the kind of a predicate.
-pub(super) const KIND_KEYS: [&str; 15] = [
+pub(super) const KIND_KEYS: [&str; 18] = [
     "role",
     "field",
     "observe",
@@ -20,6 +20,9 @@ pub(super) const KIND_KEYS: [&str; 15] = [
     "any",
     "not",
     "then",
+    "becomes",
+    "increases",
+    "tuned",
 ];
 
 /// An invalid predicate.

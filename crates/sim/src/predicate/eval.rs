@@ -22,15 +22,23 @@ pub struct Moment<'a> {
     observables: RefCell<Vec<Observable>>,
 }
 
-/// The progress of a predicate's [`Predicate::Then`] sequences.
+/// The memory of a predicate's temporal parts, such as its [`Predicate::Then`] sequences.
 ///
 /// Call [`Progress::observe`] for every moment of the run in order, including the initial state. Create a
 /// new `Progress` after switching branches or rewinding.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Progress {
-    /// The number of completed steps in each sequence, with sequences numbered in pre-order. A slice of `usize`
-    /// would hash differently in WebAssembly.
-    reached: Vec<u32>,
+    /// A slot for each temporal part, in pre-order.
+    slots: Vec<Slot>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Slot {
+    /// The completed steps of a sequence, or else the last value that was observed. A `usize` would hash differently in
+    /// WebAssembly.
+    level: Option<u32>,
+    /// Whether the level rose at the last moment. It isn't kept for a sequence.
+    has_risen: bool,
 }
 
 /// The result of evaluating a predicate and each of its operands.
@@ -99,6 +107,12 @@ impl<'a> Moment<'a> {
             known.extend(self.world.observables_of(subject));
             find(&known)
         })
+    }
+
+    /// Returns the value of the observable with this name, if it's a count.
+    fn count(&self, name: &str) -> Option<u32> {
+        let (subject, quantity) = name.split_once('.')?;
+        self.observable(subject, quantity)?.parse().ok()
     }
 
     /// Returns the nodes that have `role` and aren't down.
@@ -235,33 +249,41 @@ fn compare_numeric(actual: &Tree, value: &str) -> Option<Ordering> {
 impl Progress {
     /// Creates the initial progress for `goal`.
     pub fn new(goal: &Predicate) -> Progress {
-        Progress { reached: vec![0; goal.sequence_count()] }
+        Progress { slots: vec![Slot::default(); goal.slot_count()] }
     }
 
-    /// Advances the sequences of `goal` by one moment.
+    /// Advances the temporal parts of `goal` by one moment.
     pub fn observe(&mut self, goal: &Predicate, moment: &Moment<'_>) {
-        if !self.reached.is_empty() {
+        if !self.slots.is_empty() {
             self.advance(goal, moment, 0);
         }
     }
 
-    /// Advances the sequences in `goal`, which are numbered starting at `first`.
+    /// Advances the temporal parts of `goal`, whose slots start at `first`.
     fn advance(&mut self, goal: &Predicate, moment: &Moment<'_>, first: usize) {
-        let is_sequence = matches!(goal, Predicate::Then(_));
-        let mut index = first + usize::from(is_sequence);
-        let mut next = None;
-        for (i, part) in goal.parts().iter().enumerate() {
-            self.advance(part, moment, index);
-            if is_sequence && self.reached.get(first) == Some(&(i as u32)) {
-                next = Some((part, index));
+        let parts = || with_slots(goal.parts(), first + usize::from(goal.is_temporal()));
+        parts().for_each(|(part, slot)| self.advance(part, moment, slot));
+        let holds =
+            |index| parts().nth(index).is_some_and(|(part, slot)| part.is_met_from(moment, self, slot));
+        let level = match goal {
+            Predicate::Then(_) => {
+                let completed = self.completed(first);
+                if holds(completed) {
+                    self.slots[first].level = Some(completed as u32 + 1);
+                }
+                return;
             }
-            index += part.sequence_count();
-        }
-        if let Some((part, index)) = next
-            && part.is_met_from(moment, self, index)
-        {
-            self.reached[first] += 1;
-        }
+            Predicate::Becomes(_) => u32::from(holds(0)),
+            Predicate::Increases(name) => moment.count(name).unwrap_or_default(),
+            _ => return,
+        };
+        let has_risen = self.slots[first].level.is_some_and(|earlier| level > earlier);
+        self.slots[first] = Slot { level: Some(level), has_risen };
+    }
+
+    /// Returns the number of completed steps of the sequence in a slot.
+    fn completed(&self, slot: usize) -> usize {
+        self.slots.get(slot).and_then(|it| it.level).unwrap_or_default() as usize
     }
 }
 
@@ -294,20 +316,40 @@ impl Predicate {
             Predicate::InFlight { from, to, kind } => {
                 moment.matching_messages(from.as_deref(), to.as_deref(), kind.as_deref()).next().is_some()
             }
+            Predicate::Tuned { knob, value } => moment.counts.tuned(knob) == Some(value),
             Predicate::Quiet => moment.pending_counts() == (0, 0, 0),
             Predicate::Before(time) => moment.world.now() < *time,
             Predicate::After(time) => moment.world.now() >= *time,
             Predicate::All(parts) => {
-                with_sequence_indices(parts, first).all(|(part, n)| part.is_met_from(moment, progress, n))
+                with_slots(parts, first).all(|(part, n)| part.is_met_from(moment, progress, n))
             }
             Predicate::Any(parts) => {
-                with_sequence_indices(parts, first).any(|(part, n)| part.is_met_from(moment, progress, n))
+                with_slots(parts, first).any(|(part, n)| part.is_met_from(moment, progress, n))
             }
             Predicate::Not(part) => !part.is_met_from(moment, progress, first),
-            Predicate::Then(parts) => {
-                progress.reached.get(first).is_some_and(|&reached| reached as usize >= parts.len())
+            Predicate::Then(parts) => progress.completed(first) >= parts.len(),
+            Predicate::Becomes(_) | Predicate::Increases(_) => {
+                progress.slots.get(first).is_some_and(|it| it.has_risen)
             }
         }
+    }
+
+    /// Returns whether each operand of an `all` holds or, for a sequence of them, each of their operands in turn. Those of
+    /// a completed step count as met, and those of a step that hasn't been reached don't.
+    pub fn checklist(&self, moment: &Moment<'_>, progress: &Progress) -> Vec<bool> {
+        let (steps, first, completed) = match self {
+            Predicate::Then(steps) => (&steps[..], 1, progress.completed(0)),
+            _ => (std::slice::from_ref(self), 0, 0),
+        };
+        let mut ticks = vec![];
+        for (index, (step, first)) in with_slots(steps, first).enumerate() {
+            for (part, slot) in with_slots(step.parts(), first) {
+                ticks.push(
+                    index < completed || index == completed && part.is_met_from(moment, progress, slot),
+                );
+            }
+        }
+        ticks
     }
 
     /// Evaluates the predicate and all of its operands.
@@ -318,15 +360,14 @@ impl Predicate {
     fn evaluate_from(&self, moment: &Moment<'_>, progress: &Progress, first: usize) -> Evaluation {
         let met = self.is_met_from(moment, progress, first);
         let text = self.describe(moment.world.cast());
-        let inner = first + usize::from(matches!(self, Predicate::Then(_)));
-        let mut parts: Vec<Evaluation> = with_sequence_indices(self.parts(), inner)
+        let inner = first + usize::from(self.is_temporal());
+        let mut parts: Vec<Evaluation> = with_slots(self.parts(), inner)
             .map(|(part, n)| part.evaluate_from(moment, progress, n))
             .collect();
         if let Predicate::Then(_) = self {
             // A completed step counts as met even if its predicate no longer holds.
-            let reached = progress.reached.get(first).copied().unwrap_or(0);
             for (i, part) in parts.iter_mut().enumerate() {
-                part.met = i < reached as usize;
+                part.met = i < progress.completed(first);
             }
         }
         Evaluation { text, met, actual: self.describe_actual(moment), parts }
@@ -338,11 +379,11 @@ impl Predicate {
     }
 }
 
-/// Pairs each operand with the index of its first sequence.
-fn with_sequence_indices(parts: &[Predicate], first: usize) -> impl Iterator<Item = (&Predicate, usize)> {
+/// Pairs each operand with the index of its first slot.
+fn with_slots(parts: &[Predicate], first: usize) -> impl Iterator<Item = (&Predicate, usize)> {
     parts.iter().scan(first, |index, part| {
         let start = *index;
-        *index += part.sequence_count();
+        *index += part.slot_count();
         Some((part, start))
     })
 }

@@ -61,6 +61,15 @@ pub(super) struct RawPredicate {
     /// Requires these goals to hold in order, each at a later event than the previous one.
     #[serde(skip_serializing_if = "Option::is_none")]
     then: Option<Vec<Predicate>>,
+    /// Requires this goal to have just become true.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    becomes: Option<Box<Predicate>>,
+    /// Requires the observable with this name to have just increased.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    increases: Option<String>,
+    /// Requires a knob to have been tuned to a value during the run, and not changed since.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tuned: Option<RawTuned>,
     /// The exact count.
     #[serde(skip_serializing_if = "Option::is_none")]
     count: Option<u32>,
@@ -142,6 +151,16 @@ struct RawInFlight {
     kind: Option<String>,
 }
 
+/// A knob and its value.
+#[derive(Clone, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct RawTuned {
+    /// The knob's name.
+    knob: String,
+    /// The value, written as in the `tune` command.
+    to: Scalar,
+}
+
 impl TryFrom<RawPredicate> for Predicate {
     type Error = PredicateError;
 
@@ -184,6 +203,9 @@ impl RawPredicate {
             self.any.is_some(),
             self.not.is_some(),
             self.then.is_some(),
+            self.becomes.is_some(),
+            self.increases.is_some(),
+            self.tuned.is_some(),
         ];
         KIND_KEYS
             .into_iter()
@@ -249,6 +271,11 @@ impl RawPredicate {
                 })
             })
             .or_else(|| self.not.take().map(Predicate::Not))
+            .or_else(|| self.becomes.take().map(Predicate::Becomes))
+            .or_else(|| self.increases.take().map(Predicate::Increases))
+            .or_else(|| {
+                self.tuned.take().map(|it| Predicate::Tuned { knob: it.knob, value: it.to.into_text() })
+            })
             .or_else(|| match self.quiet.take()? {
                 true => Some(Predicate::Quiet),
                 false => Some(Predicate::Not(Box::new(Predicate::Quiet))),

@@ -1,6 +1,6 @@
 //! Conversion of predicates to their serialized form.
 
-use super::{RawField, RawInFlight, RawOperation, RawPredicate, Scalar};
+use super::{RawField, RawInFlight, RawOperation, RawPredicate, RawTuned, Scalar};
 use crate::{CompareOp, CountRange, Predicate};
 
 impl From<Predicate> for RawPredicate {
@@ -34,6 +34,9 @@ impl From<Predicate> for RawPredicate {
             Predicate::Any(parts) => raw.any = Some(parts),
             Predicate::Not(part) => raw.not = Some(part),
             Predicate::Then(parts) => raw.then = Some(parts),
+            Predicate::Becomes(part) => raw.becomes = Some(part),
+            Predicate::Increases(name) => raw.increases = Some(name),
+            Predicate::Tuned { knob, value } => raw.tuned = Some(RawTuned { knob, to: Scalar::Text(value) }),
         }
         raw
     }
