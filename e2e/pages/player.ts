@@ -195,10 +195,10 @@ export class Player {
     } else if (side) {
       // If there is only one way to split, the first press makes the move.
       const digest = await this.digest();
-      await this.handle('Split').press('Enter');
+      await this.handle('Partition').press('Enter');
       if ((await this.digest()) === digest && (await this.lesson.getByText(move).isVisible())) {
         for (const name of side) await card(name).press('Enter');
-        await this.handle('Split').press('Enter');
+        await this.handle('Partition').press('Enter');
       }
     } else if (ends) {
       const [from, to] = await Promise.all(ends.map(async (name) => (await card(name).getAttribute('aria-label'))!.split(',')[0]));

@@ -109,9 +109,9 @@ test('a playground runs by itself, and a swipe between its machines earns a dare
   await expectAccessible(page, 'a playground');
 
   const leader = (await player.view()).nodes.find((node) => node.role === 'leader')!.id;
-  await player.handle('Split').click();
+  await player.handle('Partition').click();
   await player.node(leader).press('Enter');
-  await player.handle('Split').click();
+  await player.handle('Partition').click();
   await expect(player.handle('Heal')).toBeVisible();
   await player.call('step', 300);
   await expect(player.lesson.locator('.dares .met')).not.toHaveCount(0);

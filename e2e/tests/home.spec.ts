@@ -55,9 +55,9 @@ test('the live cluster has handles and a verdict @desktop @phone', { tag: '@core
   await expect(player.outcome).toContainText(/S[23] leads/);
   await expect(player.liveRegion.filter({ hasText: /^S[23] leads/ })).toHaveCount(1);
 
-  await player.handle('Split').click();
+  await player.handle('Partition').click();
   await player.node('S2').press('Enter');
-  await player.handle('Split').click();
+  await player.handle('Partition').click();
   await expect(player.outcome).toContainText('No majority');
   await player.handle('Heal').click();
   await player.handle('Restart S1').click();

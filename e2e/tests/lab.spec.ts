@@ -123,9 +123,9 @@ test('a run by hand has the same handles as a playground @desktop', async ({ pag
   await page.locator('.lab-run').click();
   await player.handle('Crash n1').click();
   await player.handle('Restart n1').click();
-  await player.handle('Split').click();
+  await player.handle('Partition').click();
   await player.node('n1').press('Enter');
-  await player.handle('Split').click();
+  await player.handle('Partition').click();
   await player.handle('Heal').click();
   await player.node('n1').click({ button: 'right' });
   await expect(player.menuItem('Pause')).toBeVisible();

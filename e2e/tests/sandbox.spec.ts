@@ -119,7 +119,7 @@ test('the Partition form splits and heals the network', async ({ page, player })
   const group = (id: string) => tool.getByRole('combobox', { name: `Group of ${id}`, exact: true });
   for (const id of ['S1', 'S2']) await group(id).selectOption('1');
   for (const id of ['S3', 'S4', 'S5']) await group(id).selectOption('2');
-  await tool.getByRole('button', { name: 'Split', exact: true }).click();
+  await tool.getByRole('button', { name: 'Partition', exact: true }).click();
   const cut = (await player.view()).links.filter((link) => link.cut).map((link) => `${link.from} ${link.to}`);
   for (const a of ['S1', 'S2']) for (const b of ['S3', 'S4', 'S5']) expect(cut).toEqual(expect.arrayContaining([`${a} ${b}`, `${b} ${a}`]));
   expect(cut).not.toContain('S1 S2');

@@ -156,7 +156,7 @@ test('partition groups can be assigned with number keys', async ({ page, player 
     await page.keyboard.press(group);
     await expect(chooser).toHaveValue(group);
   }
-  await row.getByRole('button', { name: 'Split', exact: true }).press('Enter');
+  await row.getByRole('button', { name: 'Partition', exact: true }).press('Enter');
   const expected = [
     ...between(['S1'], ['S2', 'S3']),
     ...between(['S1'], ['S4', 'S5']),

@@ -125,7 +125,7 @@ impl GestureRecognizer {
             (None, Some(side)) => self.split(&side, offer, cast),
             (None, None) => {
                 self.picked = Some(vec![]);
-                Intent::Remark(None, tr!("Tap the machines on one side, then Split again").to_owned())
+                Intent::Remark(None, tr!("Tap the machines on one side, then Partition again").to_owned())
             }
         }
     }
@@ -166,7 +166,9 @@ impl Offer<'_> {
             (Some(Target::Link(a, b)), Some(rules)) => return rules.refusal(Gesture::Cut(a, b), &self.spent),
             (_, None) => self.idle_reason,
             (Some(_), _) => tr!("This message arrives by itself"),
-            (None, _) if self.has(Gesture::Split) => tr!("Swipe between the machines to split the network"),
+            (None, _) if self.has(Gesture::Split) => {
+                tr!("Swipe between the machines to partition the network")
+            }
             (None, _) => tr!("Tap a message, a bubble or a button"),
         };
         text.to_owned()

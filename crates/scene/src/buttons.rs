@@ -37,7 +37,7 @@ pub(crate) fn item(handle: &Handle, at: Point, bounds: Rect, mut pen: Pen, label
 /// Returns the Split and Heal buttons, and adds them to `obstacles`. `crack` is the middle line of the crack, if any.
 pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: &mut Vec<Rect>) -> Vec<Item> {
     let (area, mut items) = (layout.regions.area, vec![]);
-    for (gesture, label) in [(Gesture::Split, tr!("Split")), (Gesture::Heal, tr!("Heal"))] {
+    for (gesture, label) in [(Gesture::Split, tr!("Partition")), (Gesture::Heal, tr!("Heal"))] {
         let Some(handle) = find(scene, &[gesture]) else { continue };
         let bounds = Rect::around(Point::default(), (FONT.width(label) + 14.0).max(48.0), 48.0);
         let (mut pen, mut face) = (Pen::default(), bounds.inflated(-2.0));

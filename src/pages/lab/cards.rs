@@ -211,7 +211,7 @@ fn status(workspace: Workspace) -> View {
     let Some(operation) = workspace.run.with_timeline(|it| it.world().history().pop()).flatten() else {
         return workspace
             .allows(Feature::Faults)
-            .then_some(tr!("Tap a message to catch it, crash a node, or swipe to split the network."))
+            .then_some(tr!("Tap a message to catch it, crash a node, or swipe to partition the network."))
             .into_view();
     };
     let reply =

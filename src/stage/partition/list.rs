@@ -94,7 +94,7 @@ fn GroupSelectors() -> impl IntoView {
         </div>
         <Show when=move || { groups().len() < 2 }><span class="dimmed">{tr!("choose at least two groups")}</span></Show>
         <Show when=move || { groups().len() > 1 }>
-            <button class="btn p" on:click=move |_| editor.act_or_warn(Action::Partition(groups()))>{tr!("Split")}</button>
+            <button class="btn p" on:click=move |_| editor.act_or_warn(Action::Partition(groups()))>{tr!("Partition")}</button>
         </Show>
     }
 }
@@ -138,7 +138,7 @@ fn GroupsField() -> impl IntoView {
                     on:input=move |event| line.set(event_target_value(&event))
                 />
             </label>
-            <button class="btn p" type="submit">{tr!("Split")}</button>
+            <button class="btn p" type="submit">{tr!("Partition")}</button>
         </form>
     }
 }

@@ -35,7 +35,7 @@ pub fn gesture_tip(gesture: Gesture, handles: &[Handle]) -> Option<(&'static str
         Gesture::Skew(_) => ("skew", tr!("Drag the hand to set the clock")),
         Gesture::Slide(..) => ("slide", tr!("Drag the knob, and let go")),
         Gesture::Cut(..) => ("cut", tr!("Tap a wire to cut it")),
-        Gesture::Split => ("split", tr!("Swipe between the machines to split the network")),
+        Gesture::Split => ("split", tr!("Swipe between the machines to partition the network")),
         Gesture::Catch(_) => ("catch", tr!("Tap a moving message to catch it")),
         _ => return None,
     })

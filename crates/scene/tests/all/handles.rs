@@ -115,7 +115,7 @@ fn a_remark_covers_no_text_and_no_handle() {
 fn without_free_ground_a_remark_still_covers_no_handle_and_no_verdict() {
     let (staging, scene) = cluster(3);
     let frame = staging.still(&scene, phone());
-    let remark = frame.place_remark("Swipe between the machines to split the network", None);
+    let remark = frame.place_remark("Swipe between the machines to partition the network", None);
     for item in frame.items.iter().filter(|item| matches!(item.key, Key::Handle(_) | Key::Banner)) {
         assert!(frame.is_obscured_by(item.bounds), "{}", item.label);
         assert!(!remark.is_some_and(|remark| remark.overlaps(item.bounds)), "{}", item.label);
