@@ -7,7 +7,7 @@ use faultline_player::{AttemptInput, Player};
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::scroll::show_feedback;
-use crate::session::{Feature, use_restrictions};
+use crate::session::{Feature, use_restrictions, use_run};
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
@@ -16,12 +16,17 @@ use crate::ui::*;
 pub fn Goals(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> impl IntoView {
     let several = goals.len() > 1;
     let items = StoredValue::new(goals);
-    let item = move |goal: Goal| {
+    let item = move |(index, goal): (usize, Goal)| {
         let id = goal.id.clone();
         let met = Memo::new(move |_| player.with(|runner| runner.goal_cost(&id).is_some()));
         let id = goal.id.clone();
         let hint_count = Memo::new(move |_| player.with(|runner| runner.revealed_hints(&id)));
         let spoken = plain_text(&goal.text);
+        let conditions = goal.conditions.clone();
+        let checklist = move || {
+            (conditions.len() > 1 && !met.get())
+                .then(|| view! { <Checklist player goal=index conditions=conditions.clone()/> })
+        };
         let hints = goal.hints.clone();
         let shown = move || {
             let hints = hints
@@ -35,6 +40,7 @@ pub fn Goals(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> impl
             <li class:met=move || met.get()>
                 <span class="goal-text">{line(&goal.text)}</span>
                 {move || met.get().then(|| view! { <span class="goal-done" aria-label=tr!("{goal}: done", goal = spoken)>"✓"</span> })}
+                {checklist}
                 {shown}
             </li>
         }
@@ -42,7 +48,7 @@ pub fn Goals(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> impl
     let is_open = Memo::new(move |_| phase.get() >= Phase::Solve);
     move || {
         is_open.get().then(|| {
-            let items = items.get_value().into_iter().map(item).collect_view();
+            let items = items.get_value().into_iter().enumerate().map(item).collect_view();
             view! {
                 <ul class="goals" role="list" class:several=several>{items}</ul>
                 <TaskStatus player/>
@@ -50,6 +56,22 @@ pub fn Goals(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> impl
             }
         })
     }
+}
+
+/// The named conditions of the goal with the given index, each ticked while the frame on the stage meets it.
+#[component]
+pub fn Checklist(player: LessonPlayer, goal: usize, conditions: Vec<String>) -> impl IntoView {
+    let run = use_run();
+    let ticks = Memo::new(move |_| {
+        player.read(|it| run.with_timeline(|timeline| it.checklist(goal, timeline))).unwrap_or_default()
+    });
+    let item = move |(index, text): (usize, String)| {
+        let is_met = Memo::new(move |_| ticks.with(|ticks| ticks.get(index) == Some(&true)));
+        let state = move || if is_met.get() { tr!("met") } else { tr!("not met") };
+        view! { <li class:ticked=is_met>{text}<span class="sr">": "{state}</span></li> }
+    };
+    let items = conditions.into_iter().enumerate().map(item).collect_view();
+    view! { <ul class="checklist" role="list" aria-label=tr!("Conditions")>{items}</ul> }
 }
 
 /// The state of an open task: what is left of its budget, and what the search has to say.

@@ -128,6 +128,12 @@ impl Player {
             || self.run().is_some_and(|run| run.undo_point(timeline).is_some())
     }
 
+    /// Returns whether each condition of the goal with this index is met at the cursor. Empty unless the run attempts it.
+    pub fn checklist(&self, goal: usize, timeline: &Timeline) -> Vec<bool> {
+        let run = self.run().filter(|run| matches!(run.id, RunId::Attempt | RunId::Demonstration));
+        run.map(|run| run.watcher.checklist(goal, timeline)).unwrap_or_default()
+    }
+
     /// Returns the question that the driver should answer with [`Input::Advise`], if any.
     pub fn inquiry(&self) -> Option<Inquiry> {
         self.activity.inquiry(&self.cx).filter(|_| !self.cx.is_demonstrating)

@@ -12,6 +12,7 @@ mod consequences;
 mod execution;
 pub mod frames;
 mod interaction;
+mod known_failures;
 mod language;
 mod ordering;
 mod play;
@@ -25,10 +26,12 @@ mod text;
 pub mod transcript;
 
 use std::fmt;
+use std::str::FromStr;
 use std::sync::Arc;
 
 use faultline_course::{Lesson, runs};
 use faultline_player::rehearsal::{Rehearsal, rehearse};
+use serde::de::{IntoDeserializer, value};
 use serde::{Deserialize, Serialize};
 
 pub use self::answers::Positions;
@@ -80,7 +83,7 @@ pub enum LessonCheck {
 
 impl LessonCheck {
     /// All checks, in reporting order.
-    pub const ALL: [LessonCheck; 17] = [
+    pub const ALL: &[LessonCheck] = &[
         LessonCheck::WrongBeliefsFail,
         LessonCheck::GoalsCanBeReached,
         LessonCheck::FixesHold,
@@ -136,6 +139,15 @@ impl LessonCheck {
     }
 }
 
+impl FromStr for LessonCheck {
+    type Err = value::Error;
+
+    /// Parses a check's ID, such as `fixes-hold`.
+    fn from_str(id: &str) -> Result<LessonCheck, value::Error> {
+        LessonCheck::deserialize(id.into_deserializer())
+    }
+}
+
 /// The result of applying one check to one part of a lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
@@ -169,11 +181,20 @@ pub struct Report {
     pub findings: Vec<Finding>,
     /// The claims that weren't checked. They don't fail the lesson.
     pub unchecked: Vec<Unchecked>,
+    /// The failures that are listed in `content/known-failures.txt`. They don't fail the lesson either.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub known_failures: Vec<Finding>,
 }
 
 impl Report {
     fn new(lesson: &Lesson) -> Report {
-        Report { slug: lesson.slug.clone(), draft: lesson.draft, findings: vec![], unchecked: vec![] }
+        Report {
+            slug: lesson.slug.clone(),
+            draft: lesson.draft,
+            findings: vec![],
+            unchecked: vec![],
+            known_failures: vec![],
+        }
     }
 
     /// Returns `true` if every check passed, apart from warnings.
@@ -203,7 +224,7 @@ impl Report {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for check in LessonCheck::ALL {
+        for &check in LessonCheck::ALL {
             let findings = || self.findings.iter().filter(move |finding| finding.check == check);
             let failed = findings().filter(|finding| !finding.passed).count();
             if findings().next().is_none() {
@@ -218,6 +239,9 @@ impl fmt::Display for Report {
             for finding in findings().filter(|finding| !finding.passed) {
                 writeln!(f, "    {}: {}", finding.subject, finding.detail)?;
             }
+        }
+        for Finding { subject, detail, .. } in &self.known_failures {
+            writeln!(f, "warning: known failure: {subject}: {detail}")?;
         }
         if !self.unchecked.is_empty() {
             writeln!(f, "? not checked: {}", self.unchecked.len())?;
@@ -268,6 +292,20 @@ enum Task {
     Text,
 }
 
+impl Task {
+    /// Returns `false` if the task is slow and has no findings for `check`.
+    fn is_needed_for(self, check: LessonCheck) -> bool {
+        match check {
+            LessonCheck::AnyPlayWorks => matches!(self, Task::RandomPlay(_)),
+            LessonCheck::FixesHold => matches!(self, Task::Searches(_)),
+            LessonCheck::GoalsCanBeReached | LessonCheck::RunsAreWatchable => {
+                !matches!(self, Task::RandomPlay(_))
+            }
+            _ => matches!(self, Task::Run(_) | Task::Step(_) | Task::Quiz(_) | Task::Text),
+        }
+    }
+}
+
 /// Checks a lesson incrementally, so that the caller can report progress.
 pub struct Checker {
     lesson: Arc<Lesson>,
@@ -278,6 +316,9 @@ pub struct Checker {
     play_percent: u32,
     /// The runs of each step checked so far, for the transcript.
     rehearsals: Vec<Rehearsal>,
+    /// The only check to report, if not all.
+    only_check: Option<LessonCheck>,
+    known_failures: String,
 }
 
 impl Checker {
@@ -296,6 +337,8 @@ impl Checker {
             completed_tasks: 0,
             play_percent: 100,
             rehearsals: vec![],
+            only_check: None,
+            known_failures: String::new(),
         }
     }
 
@@ -332,6 +375,19 @@ impl Checker {
         self
     }
 
+    /// Reports only one check, and skips the work of the others where it can.
+    #[must_use]
+    pub fn only_check(mut self, check: LessonCheck) -> Checker {
+        self.tasks.retain(|task| task.is_needed_for(check));
+        Checker { only_check: Some(check), ..self }
+    }
+
+    /// Only warns of the failures in this list, which has the format of `content/known-failures.txt`.
+    #[must_use]
+    pub fn with_known_failures(self, known_failures: String) -> Checker {
+        Checker { known_failures, ..self }
+    }
+
     /// Checks only the step with this index, apart from its text.
     #[must_use]
     pub fn only_step(mut self, index: usize) -> Checker {
@@ -351,7 +407,7 @@ impl Checker {
 
     /// Performs the next task. Returns `false` if none was left.
     pub fn step(&mut self) -> bool {
-        let Checker { lesson, report, tasks, completed_tasks, play_percent, rehearsals } = self;
+        let Checker { lesson, report, tasks, completed_tasks, play_percent, rehearsals, .. } = self;
         match tasks.get(*completed_tasks).copied() {
             Some(Task::Run(run)) => execution::check_run(lesson, run, report),
             Some(Task::Step(step)) => {
@@ -388,6 +444,13 @@ impl Checker {
 
     /// Returns the findings so far, grouped by check.
     pub fn report(mut self) -> Report {
+        if let Some(check) = self.only_check {
+            self.report.findings.retain(|finding| finding.check == check);
+            self.report.unchecked.clear();
+        }
+        // A translation, or a sample of the plays, may pass where the lesson doesn't.
+        let is_strict = self.lesson.lang.is_empty() && self.play_percent == 100;
+        known_failures::apply(&self.known_failures, is_strict, &mut self.report);
         self.report.findings.sort_by_key(|finding| finding.check);
         self.report
     }

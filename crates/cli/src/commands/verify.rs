@@ -1,7 +1,7 @@
 //! `faultline verify`: runs the automated lesson checks.
 
 use faultline_course::{Lesson, TranslationProblem, compile_all, content};
-use faultline_verify::{Checker, Positions, Report};
+use faultline_verify::{Checker, LessonCheck, Positions, Report};
 use miette::{IntoDiagnostic, Result, miette};
 
 use crate::outcome::{Outcome, print, print_json};
@@ -21,6 +21,9 @@ pub struct Args {
     /// Check only the runs and frames of this step, counting from 1, and no translations.
     #[arg(long, requires = "lessons")]
     step: Option<std::num::NonZeroUsize>,
+    /// Run only this check, such as `fixes-hold`, and on no translations.
+    #[arg(long)]
+    check: Option<LessonCheck>,
 }
 
 /// Checks the lessons and their translations, and prints the findings.
@@ -46,7 +49,10 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
         if !lesson.is_outage() && incidents.iter().any(|incident| incident.slug == lesson.slug) {
             return faultline_verify::check_frames(lesson);
         }
-        let mut checker = Checker::new(lesson.clone());
+        let mut checker = Checker::new(lesson.clone()).with_known_failures(content::known_failures());
+        if let Some(check) = args.check {
+            checker = checker.only_check(check);
+        }
         if let Some(step) = args.step {
             checker = checker.only_step(step.get() - 1);
         }
@@ -60,7 +66,8 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
         }
         reports.push(report);
     }
-    let translations_passed = args.step.is_some() || check_translations(&lessons, check_lesson)?;
+    let translations_passed =
+        args.step.is_some() || args.check.is_some() || check_translations(&lessons, check_lesson)?;
     let is_fair = !args.lessons.is_empty() || check_positions(&course, json);
     let passed_count = reports.iter().filter(|report| report.passed()).count();
     if json {

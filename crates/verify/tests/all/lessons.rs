@@ -17,8 +17,10 @@ pub fn vacuous_checks(lesson: &Lesson, report: &Report) -> Vec<LessonCheck> {
         LessonCheck::WrongBeliefsFail => lesson.steps.iter().any(faultline_course::Step::has_prediction),
         _ => true,
     };
-    let has_findings = |kind: &LessonCheck| report.findings.iter().any(|finding| finding.check == *kind);
-    LessonCheck::ALL.into_iter().filter(|kind| applies(kind) && !has_findings(kind)).collect()
+    let has_findings = |kind: &LessonCheck| {
+        report.findings.iter().chain(&report.known_failures).any(|finding| finding.check == *kind)
+    };
+    LessonCheck::ALL.iter().copied().filter(|kind| applies(kind) && !has_findings(kind)).collect()
 }
 
 /// Returns the reason a lesson fails, if it does.

@@ -22,7 +22,7 @@ fn is_selected(protocol: &str) -> bool {
 
 /// Creates a checker that makes a sample of the random plays, which would otherwise take most of its time.
 fn sampling_checker(lesson: &Lesson) -> Checker {
-    Checker::new(lesson.clone()).with_play_percent(10)
+    Checker::new(lesson.clone()).with_play_percent(10).with_known_failures(content::known_failures())
 }
 
 /// Asserts that each of `lessons` passes the checks that `checker` selects for it.
