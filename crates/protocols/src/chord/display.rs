@@ -4,8 +4,9 @@ use faultline_model::prelude::*;
 use faultline_model::{Ring, RingArrow, RingKey, RingMember};
 
 use super::identifiers::Space;
-use super::properties::{check_correct_owner, is_live, misdirected, stranded};
+use super::properties::{has_just_misled, is_live, misdirected, stranded};
 use super::{Chord, Knobs, Msg, NEWCOMER, Reason, Trace};
+use crate::all_clear::all_clear;
 
 type State<'a> = GlobalState<'a, Chord>;
 
@@ -40,7 +41,7 @@ impl ProtocolDisplay for Chord {
             let text = tr!("The ring is broken: {node} has no successor left", node = state.name(id));
             return Some(SystemVerdict::new(Tone::Bad, text, &[id]));
         }
-        let has_misled = check_correct_owner(state).is_err();
+        let has_misled = has_just_misled(state);
         if let Some(id) = misdirected(state).next() {
             return warn(&tr!("{node} points to the wrong successor", node = state.name(id)), &[id])
                 .filter(|_| !has_misled);
@@ -51,13 +52,13 @@ impl ProtocolDisplay for Chord {
         if has_misled {
             return warn(tr!("The ring is repaired, but a lookup got the wrong owner"), &[]);
         }
-        let (tone, text) = match latest(state) {
-            None => (Tone::Good, tr!("Every node knows its successor").to_owned()),
+        Some(match latest(state) {
+            None => all_clear(state, tr!("Every node knows its successor")),
             Some(Trace { lookup, is_answered: false, .. }) => {
-                (Tone::Neutral, tr!("Looking up key {key}", key = lookup.key))
+                SystemVerdict::new(Tone::Neutral, tr!("Looking up key {key}", key = lookup.key), &[])
             }
-            Some(Trace { lookup, .. }) => (
-                Tone::Good,
+            Some(Trace { lookup, .. }) => all_clear(
+                state,
                 trn!(
                     "Key {key} was found in {n} hop",
                     "Key {key} was found in {n} hops",
@@ -65,8 +66,7 @@ impl ProtocolDisplay for Chord {
                     key = lookup.key
                 ),
             ),
-        };
-        Some(SystemVerdict::new(tone, text, &[]))
+        })
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {

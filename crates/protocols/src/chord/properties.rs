@@ -112,7 +112,14 @@ pub(super) fn stranded(state: &State<'_>) -> Option<NodeId> {
     state.live_nodes().find(|(_, node)| is_stranded(node)).map(|(id, _)| id)
 }
 
-pub(super) fn check_correct_owner(state: &State<'_>) -> Verdict {
+/// Returns `true` if a lookup has ended at the wrong node, and no other has taken its place on the stage.
+pub(super) fn has_just_misled(state: &State<'_>) -> bool {
+    let latest = state.ghost.lookups.0.latest.as_ref().map(|it| (it.lookup.key, it.lookup.position()));
+    let mut skipped = state.ghost.skipped.iter();
+    skipped.any(|(&id, &answer)| is_live(state, id) && latest.is_none_or(|latest| latest == answer))
+}
+
+fn check_correct_owner(state: &State<'_>) -> Verdict {
     let Some((&skipped, &(key, answered))) = state.ghost.skipped.iter().find(|(id, _)| is_live(state, **id))
     else {
         return Ok(());

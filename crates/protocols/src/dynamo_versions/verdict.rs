@@ -13,24 +13,26 @@ pub(super) fn judge(
 ) -> Option<SystemVerdict> {
     let ids: Vec<NodeId> = global.cast.of_role("replica").collect();
     let count = stored_writes(global).len();
-    Some(if let Err(evidence) = no_lost_updates(global) {
-        SystemVerdict::new(
-            Tone::Bad,
-            tr!("A confirmed write was replaced by one that never saw it"),
-            &evidence.nodes,
-        )
-    } else if let Err(evidence) = siblings_are_concurrent(global) {
+    let replicas_agree = replicas(global).all(|(_, replica)| replica.versions.len() >= count);
+    // A lost write stays lost, so a present conflict comes first.
+    Some(if let Err(evidence) = siblings_are_concurrent(global) {
         SystemVerdict::new(
             Tone::Bad,
             tr!("A false conflict: one sibling includes the other"),
             &evidence.nodes,
         )
+    } else if count > 1 && replicas_agree {
+        SystemVerdict::new(Tone::Warn, tr!("{count} versions conflict, so they’re kept as siblings"), &ids)
+    } else if let Err(evidence) = no_lost_updates(global) {
+        SystemVerdict::new(
+            Tone::Bad,
+            tr!("A confirmed write was replaced by one that never saw it"),
+            &evidence.nodes,
+        )
     } else if ids.iter().any(|&id| id != ids[0] && !conditions.are_connected(ids[0], id)) {
         SystemVerdict::new(Tone::Warn, tr!("The replicas can’t all share their writes"), &[])
-    } else if replicas(global).any(|(_, replica)| replica.versions.len() < count) {
+    } else if !replicas_agree {
         SystemVerdict::new(Tone::Neutral, tr!("The replicas don’t agree yet"), &[])
-    } else if count > 1 {
-        SystemVerdict::new(Tone::Warn, tr!("{count} versions conflict, so they’re kept as siblings"), &ids)
     } else if count == 1 {
         all_clear(global, tr!("One version of the cart includes every write"))
     } else {

@@ -4,10 +4,12 @@ use faultline_model::prelude::*;
 
 use super::attacker::PAYEE;
 use super::chain::{Block, Chain, Payment};
+use super::contest::{fork_depth, is_contested, latest_payment, paying_chain};
 use super::full_node::REORGANIZATION_DEPTH;
 use super::miner::power;
 use super::properties::{attacker, honest_chains, shop};
 use super::{ATTACKER, Attacker, FIRST_MINER, Knobs, Miner, Msg, Nakamoto, SHOP, Shop, figures};
+use crate::all_clear::all_clear;
 
 /// The colors of honest miners and their blocks, which repeat in larger networks.
 const MINER_HUES: [Hue; 4] = [Hue::Teal, Hue::Amber, Hue::Blue, Hue::Pink];
@@ -62,13 +64,13 @@ impl ProtocolDisplay for Nakamoto {
                 };
                 (Tone::Warn, text, vec![ATTACKER])
             }
-            None if is_robbed => {
+            None if is_latest_in(global, &shop(global).reversed) && is_contested(global) => {
                 (Tone::Bad, tr!("The shop shipped, and its payment is gone").to_owned(), vec![SHOP])
             }
-            None if is_forked(global) => {
+            None if is_forked(global) || fork_depth(global) > 0 => {
                 (Tone::Warn, tr!("The chain has forked, and only one branch can last").to_owned(), vec![])
             }
-            None => (Tone::Good, tr!("The honest nodes agree on one history").to_owned(), vec![]),
+            None => return Some(all_clear(global, tr!("The honest nodes agree on one history"))),
         };
         Some(SystemVerdict::new(tone, text, &nodes))
     }
@@ -92,8 +94,11 @@ impl ProtocolDisplay for Nakamoto {
                 Some(Figure::Graph(figures::hash_links(global)))
             }
             FigureKind::Graph => Some(Figure::Graph(figures::block_tree(global))),
-            FigureKind::Lanes if global.params.attempts == 1 => Some(Figure::Lanes(figures::race(global))),
-            FigureKind::Lanes => Some(Figure::Lanes(figures::attempts(global))),
+            FigureKind::Lanes if global.params.attempts != 1 => {
+                Some(Figure::Lanes(figures::attempts(global)))
+            }
+            FigureKind::Lanes if is_contested(global) => Some(Figure::Lanes(figures::race(global))),
+            FigureKind::Lanes => Some(Figure::Lanes(figures::followed_chains(global))),
             _ => None,
         }
     }
@@ -108,6 +113,10 @@ impl ProtocolDisplay for Nakamoto {
             Observable::new("chain.attacker-blocks", shop.node.chain.attacker_blocks()),
             Observable::new("chain.forked", u8::from(is_forked(global))),
             Observable::new("chain.deepest-reorganization", deepest.unwrap_or(0)),
+            Observable::new("chain.fork-depth", fork_depth(global)),
+            Observable::new("payment.confirmations", paying_chain(global).map_or(0, |(_, count)| count)),
+            Observable::new("payment.shipped", u8::from(is_latest_in(global, &shop.shipped))),
+            Observable::new("payment.reversed", u8::from(is_latest_in(global, &shop.reversed))),
             Observable::new("shop.confirmations", awaited_confirmations(shop).unwrap_or(0)),
             Observable::new("shop.required", global.params.confirmations),
             Observable::new("shop.shipped", shop.shipped.len()),
@@ -129,6 +138,11 @@ impl ProtocolDisplay for Nakamoto {
 fn is_forked(global: &GlobalState<'_, Nakamoto>) -> bool {
     let shop = &shop(global).node.chain;
     honest_chains(global).any(|(_, chain)| !chain.starts_with(shop) && !shop.starts_with(chain))
+}
+
+/// Returns `true` if the attacker's latest payment spends one of `coins`.
+fn is_latest_in(global: &GlobalState<'_, Nakamoto>, coins: &SortedSet<u32>) -> bool {
+    latest_payment(global).is_some_and(|payment| coins.contains(&payment.coin))
 }
 
 /// Returns the color of a miner and its blocks.

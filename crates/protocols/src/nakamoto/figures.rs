@@ -3,7 +3,8 @@
 use faultline_model::prelude::*;
 use faultline_model::{Axis, Bar, Graph, GraphEdge, Lane, Lanes, sort_by_key};
 
-use super::chain::{Chain, Payment};
+use super::chain::Chain;
+use super::contest::{miner_chain, paying_chain};
 use super::display::{describe_payments, hue};
 use super::properties::{attacker, honest_chains, shop};
 use super::{ATTACKER, FIRST_MINER, Nakamoto};
@@ -14,6 +15,7 @@ const MAX_TIPS: usize = 3;
 const CLOSE_UP_BLOCKS: u32 = 3;
 const HASH_HUES: [Hue; 3] = [Hue::Amber, Hue::Teal, Hue::Blue];
 const MAX_RACE_BLOCKS: u32 = 40;
+const RECENT_BLOCKS: u32 = 10;
 const ATTEMPTS_PER_LANE: u64 = 20;
 
 /// Draws the latest blocks that any node knows. A block is solid if some node is following it.
@@ -149,11 +151,8 @@ pub(super) fn hash_links(global: &GlobalState<'_, Nakamoto>) -> Graph {
 /// Draws the honest chain and the attacker's from the point where they fork, with one bar per block.
 pub(super) fn race(global: &GlobalState<'_, Nakamoto>) -> Lanes {
     let (shop, attacker) = (shop(global), attacker(global));
-    let payment = attacker.coin.or(attacker.attempts.last().copied()).map(Payment::to_shop);
-    let confirmations = |chain: &Chain| payment.as_ref().map_or(0, |payment| chain.confirmations(payment));
     let public = &shop.node.chain;
-    let honest = std::iter::once(public).chain(&shop.node.branches).find(|chain| confirmations(chain) > 0);
-    let honest = honest.unwrap_or(public);
+    let (honest, confirmations) = paying_chain(global).unwrap_or((public, 0));
     let rival = attacker.secret.as_ref().unwrap_or(&attacker.node.chain);
     // During a partition, the miners may be ahead of the shop.
     let longer =
@@ -180,7 +179,7 @@ pub(super) fn race(global: &GlobalState<'_, Nakamoto>) -> Lanes {
     } else {
         Card::new(tr!("pays {payee}", payee = global.name(ATTACKER))).hue(hue(Some(ATTACKER))).solid(true)
     };
-    let ships_at = u64::from(honest.height() - confirmations(honest)) + global.params.confirmations;
+    let ships_at = u64::from(honest.height() - confirmations) + global.params.confirmations;
     Lanes {
         dispatcher: None,
         axis: Axis::Order,
@@ -189,6 +188,23 @@ pub(super) fn race(global: &GlobalState<'_, Nakamoto>) -> Lanes {
         markers: vec![(ships_at, tr!("shop ships").to_owned())],
         key: vec![theirs, ours],
     }
+}
+
+/// Draws the latest blocks that an honest miner and the attacker each follow, in the color of whoever found them.
+pub(super) fn followed_chains(global: &GlobalState<'_, Nakamoto>) -> Lanes {
+    let (theirs, ours) = (miner_chain(global), &attacker(global).node.chain);
+    let first = theirs.height().max(ours.height()).saturating_sub(RECENT_BLOCKS);
+    let mut figure = Lanes { axis: Axis::Order, start: first.into(), ..Lanes::default() };
+    for (node, chain) in [(NodeId(FIRST_MINER), theirs), (ATTACKER, ours)] {
+        let mut lane = Lane { node: Some(node), ..Lane::default() };
+        for block in chain.blocks_after(first) {
+            let card = Card::new(block.height.to_string()).hue(hue(block.miner)).solid(true);
+            add_to_key(&mut figure.key, block.miner, &card, global.cast);
+            lane.bars.push(Bar { start: (block.height - 1).into(), end: Some(block.height.into()), card });
+        }
+        figure.lanes.push(lane);
+    }
+    figure
 }
 
 /// Draws one bar per attempted double spend.

@@ -15,6 +15,7 @@
 
 mod attacker;
 pub mod chain;
+mod contest;
 mod display;
 mod figures;
 mod full_node;

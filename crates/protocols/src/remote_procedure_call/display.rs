@@ -4,8 +4,9 @@
 
 use faultline_model::{OpRecord, prelude::*};
 
-use super::properties::{Global, bank, credits, is_confirmed, miscounted_credit};
+use super::properties::{Global, bank, credits, is_confirmed, miscounted_credits};
 use super::{Bank, CALL, COMPLETE, Dedup, GIVE_UP, Knobs, Msg, Op, RAISE, RETURN, RemoteProcedureCall, Stub};
+use crate::all_clear::all_clear;
 
 /// The most charges that fit in a row of the bank's summary.
 const MAX_CHARGES: usize = 3;
@@ -79,7 +80,10 @@ impl ProtocolDisplay for RemoteProcedureCall {
     fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
         let (bank_id, bank) = bank(global);
         let stub_id = global.cast.node_with_role("stub");
-        if let Some((_, count)) = miscounted_credit(global) {
+        // A double charge is news for as long as the bank's summary shows it.
+        let is_shown = |call| bank.statement.iter().rev().take(MAX_CHARGES).any(|entry| entry.call == call);
+        let mut miscounted = miscounted_credits(global).into_iter();
+        if let Some((_, count)) = miscounted.rfind(|&(record, count)| count == 0 || is_shown(record.id)) {
             let text = match count {
                 0 => tr!("The bank lost a confirmed payment").to_owned(),
                 2 => tr!("One payment was charged twice").to_owned(),
@@ -97,7 +101,7 @@ impl ProtocolDisplay for RemoteProcedureCall {
         let (tone, text) = match (succeeded, is_charged) {
             (None, false) => (Tone::Neutral, tr!("Nothing has been charged")),
             (None, true) => (Tone::Neutral, tr!("Charged once, but not confirmed yet")),
-            (Some(true), _) => (Tone::Good, tr!("Charged once, and confirmed")),
+            (Some(true), _) => return Some(all_clear(global, tr!("Charged once, and confirmed"))),
             (Some(false), true) => (Tone::Warn, tr!("Charged, but the customer sees an error")),
             (Some(false), false) => (Tone::Warn, tr!("An error, and no charge so far")),
         };

@@ -63,22 +63,23 @@ pub(super) fn is_confirmed(record: &OpRecord<RemoteProcedureCall>) -> bool {
     matches!(record.returned, Some((Response::Done(_), _)))
 }
 
-/// Finds a credit that took effect more than once, or returned without taking effect. Returns it with the
+/// Returns each credit that took effect more than once, or returned without taking effect, with the
 /// number of its lines in the account statement, which records every execution.
-pub(super) fn miscounted_credit<'l>(
+pub(super) fn miscounted_credits<'l>(
     global: &'l Global<'_>,
-) -> Option<(&'l OpRecord<RemoteProcedureCall>, usize)> {
+) -> Vec<(&'l OpRecord<RemoteProcedureCall>, usize)> {
     let (_, bank) = bank(global);
     let mut calls: Vec<OpId> = bank.statement.iter().map(|entry| entry.call).collect();
     sort(&mut calls);
     let count_up_to = |id: u32| calls.partition_point(|call| call.0 <= id);
     credits(global)
         .map(|(record, _)| (record, count_up_to(record.id.0) - count_up_to(record.id.0 - 1)))
-        .find(|&(record, times)| times > 1 || times == 0 && is_confirmed(record))
+        .filter(|&(record, times)| times > 1 || times == 0 && is_confirmed(record))
+        .collect()
 }
 
 fn exactly_once(global: &Global<'_>) -> Verdict {
-    let Some((record, times)) = miscounted_credit(global) else { return Ok(()) };
+    let Some(&(record, times)) = miscounted_credits(global).first() else { return Ok(()) };
     let (client, op, id) = (global.name(record.client), &record.op, record.id.0);
     let reason = match times {
         0 => tr!("{client}'s `{op}` (call {id}) returned without taking effect"),

@@ -1,10 +1,10 @@
 //! The verdicts of the Byzantine, peer-to-peer, transaction and data processing protocols.
 
-use faultline_model::ProtocolDisplay;
 use faultline_model::Tone::{self, Bad, Good, Neutral, Warn};
+use faultline_model::{Figure, FigureKind, ProtocolDisplay};
 use faultline_protocols::{
-    bittorrent, chord, consistent_hashing, frangipani, gfs, mapreduce, nakamoto, optimistic_concurrency,
-    oral_messages, pbft, sagas, spark, two_phase_commit,
+    bittorrent, chord, consistent_hashing, dynamo_versions, frangipani, gfs, mapreduce, nakamoto,
+    optimistic_concurrency, oral_messages, pbft, remote_procedure_call, sagas, spark, two_phase_commit,
 };
 use faultline_sim::system_verdict;
 
@@ -45,6 +45,43 @@ fn peer_to_peer_systems_report_what_can_be_reached() {
     ]);
     assert_tones::<bittorrent::BitTorrent>(&[("run 1ms", Neutral), ("crash Seed", Bad)]);
     assert_tones::<nakamoto::Nakamoto>(&[("run 1ms", Good), ("invoke Attacker attack", Warn)]);
+}
+
+#[test]
+fn past_harm_yields_to_newer_news() {
+    let pay = "invoke C1 credit 1\nrun 1s\n";
+    assert_tones::<remote_procedure_call::RemoteProcedureCall>(&[
+        ("set dedup = off\ninvoke C1 credit 1\nrun until in flight Bank->Stub Reply", Neutral),
+        ("drop Bank->Stub Reply\nrun 1s", Bad),
+        (&pay.repeat(3), Neutral),
+    ]);
+    let conflict = "invoke C1 add milk at Sx\ninvoke C2 add rice at Sy\nrun 1s";
+    assert_tones::<dynamo_versions::DynamoVersions>(&[
+        ("set clients = 2\nset read-first = on\nset conflicts = latest", Neutral),
+        (conflict, Bad),
+        ("tune conflicts to siblings", Bad),
+        (conflict, Warn),
+    ]);
+    assert_tones::<chord::Chord>(&[
+        ("set ring = ten-nodes\nset interval = 0s\nset newcomers = 1\nrun 1ms", Good),
+        ("invoke N26 join\nrun until ring.members = 11\ninvoke N8 lookup 24\nrun 60s", Warn),
+        ("invoke N8 lookup 54\nrun 1s", Neutral),
+    ]);
+}
+
+#[test]
+fn both_chains_stay_in_view_after_a_double_spend() {
+    let theft = include_str!("../../src/nakamoto/scripts/double-spend.txt");
+    let mine = "invoke M1 mine\nrun until quiet\n";
+    let failed_attack = format!("invoke Attacker attack\nrun until quiet\n{mine}invoke Attacker publish");
+    for (sequel, tone) in [(String::new(), Bad), (mine.repeat(50), Neutral), (failed_attack, Neutral)] {
+        let timeline = run::<nakamoto::Nakamoto>(&format!("{theft}{sequel}"));
+        let Some(Figure::Lanes(figure)) = timeline.world().figure(FigureKind::Lanes) else {
+            panic!("expected lanes");
+        };
+        assert!(figure.lanes.iter().all(|lane| !lane.bars.is_empty()), "an empty lane after:\n{sequel}");
+        assert_eq!(system_verdict(timeline.world()).tone, tone, "after:\n{sequel}");
+    }
 }
 
 #[test]
