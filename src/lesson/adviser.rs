@@ -4,12 +4,13 @@
 use std::time::Duration;
 
 use faultline_course::Lesson;
-use faultline_player::task::Adviser;
+use faultline_player::task::{Advice, Adviser};
 use faultline_player::{Input, Player};
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
 
 use super::player::LessonPlayer;
+use crate::session::{Feature, use_restrictions};
 use crate::ui::widgets::spawn_eager;
 use crate::ui::*;
 
@@ -45,6 +46,7 @@ pub fn advise(player: LessonPlayer) {
             tick.set(());
         }
     }));
+    let has_hints = !use_restrictions().disables(Feature::Hints);
     let open = Memo::new(move |_| player.read(Player::inquiry));
     let now_ms = || window().performance().map_or(0.0, |performance| performance.now());
     let search = move || {
@@ -52,7 +54,11 @@ pub fn advise(player: LessonPlayer) {
         let (inquiry, lesson, deadline) = (open.get_untracked()?, player.lesson(), now_ms() + SLICE_MS);
         let mut batches = (0..MAX_BATCHES).take_while(|batch| *batch == 0 || now_ms() < deadline);
         match adviser.try_update_value(|it| batches.find_map(|_| it.advise(&lesson, &inquiry, BATCH)))? {
-            Some(advice) => player.send(Input::Advise(inquiry, advice)),
+            Some(advice) => {
+                // Being told about a dead end is a hint too.
+                let last_winnable = advice.last_winnable.filter(|_| has_hints);
+                player.send(Input::Advise(inquiry, Advice { last_winnable, ..advice }));
+            }
             None => tick.set(()),
         }
         Some(())

@@ -1,5 +1,6 @@
 //! The footer of a step: the main button, and the aids for reaching a goal.
 
+use faultline_player::activity::TaskState;
 use faultline_player::runner::{LessonRunner, Phase};
 use faultline_player::{AttemptInput, DialInput, Input, Player, PrimaryAction};
 
@@ -7,6 +8,8 @@ use super::player::LessonPlayer;
 use crate::session::{Feature, use_restrictions};
 use crate::ui::widgets::{Icon, hand_off_focus};
 use crate::ui::*;
+
+const CONFETTI_PIECES: u32 = 24;
 
 #[component]
 pub fn Footer(player: LessonPlayer) -> impl IntoView {
@@ -35,8 +38,10 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
         view! { <button type="button" class="btn quiet" disabled=disabled on:click=press>{icon.view()}{label}</button> }
     };
     // A task that was solved on an earlier visit can still be played.
-    let can_undo =
-        Memo::new(move |_| has_acted.get() && player.read(|it| it.task().is_some_and(|task| !task.is_won())));
+    let can_undo = Memo::new(move |_| {
+        has_acted.get()
+            && player.read(|it| it.task().is_some_and(|task| !task.is_won() || task.is_past_win()))
+    });
     let can_reset = Memo::new(move |_| {
         can_undo.get() && action.get() != Some(PrimaryAction::Reset)
             || has_acted.get() && player.read(|it| it.playground().is_some())
@@ -46,6 +51,7 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
             && !player.lesson().is_playground()
             && action.get() != Some(PrimaryAction::Next)
     });
+    let can_play_on = Memo::new(move |_| player.read(|it| it.task().is_some_and(TaskState::can_play_on)));
     let can_attack = Memo::new(move |_| {
         player.read(|it| {
             it.activity().repair().zip(it.run_id()).is_some_and(|(repair, run)| repair.is_attackable(run))
@@ -60,10 +66,12 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
                 on:click=move |_| player.press_primary()
             >
                 {move || action.get().map(|action| player.with(|runner| label(action, runner)))}
+                {move || player.is_celebrating.get().then(confetti)}
             </button>
             {move || can_undo.get().then(|| aid(Icon::Undo, tr!("Undo"), AttemptInput::Undo.into(), false))}
             {move || (has_hint.get() && !hides_hints).then(|| aid(Icon::Hint, tr!("Hint"), AttemptInput::Hint.into(), locks_hints))}
             {move || can_reset.get().then(|| aid(Icon::Restart, tr!("Reset"), AttemptInput::Reset.into(), false))}
+            {move || can_play_on.get().then(|| aid(Icon::Play, tr!("Play on"), AttemptInput::PlayOn.into(), false))}
             {move || can_attack.get().then(|| aid(Icon::Restart, tr!("Attack it anyway"), DialInput::AttackRepair.into(), false))}
             {move || can_skip.get().then(|| view! {
                 <button type="button" class="btn quiet" on:click=move |_| player.next()>{tr!("Skip")}</button>
@@ -72,10 +80,15 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
     }
 }
 
+/// Renders a burst from the main button, where it doesn't cover the picture.
+fn confetti() -> View {
+    let piece = |index: u32| view! { <i style=format!("--i:{index};--reach:{}", 40 + index * 53 % 60)></i> };
+    view! { <span class="confetti" aria-hidden="true">{(0..CONFETTI_PIECES).map(piece).collect_view()}</span> }
+}
+
 /// Returns `true` if a task has another hint: one of the author's, or else the next move.
 fn has_hint(player: &Player) -> bool {
-    player.runner().hinted_goal().is_some()
-        || player.task().is_some_and(|task| !task.is_over() && task.hints().can_show_move())
+    player.runner().hinted_goal().is_some() || player.task().is_some_and(TaskState::has_hint)
 }
 
 /// Returns the text of the main button.

@@ -6,8 +6,7 @@ use faultline_player::{AttemptInput, Player};
 
 use super::player::LessonPlayer;
 use super::prose::line;
-use super::scroll::show_feedback;
-use crate::session::{Feature, use_restrictions, use_run};
+use crate::session::use_run;
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
@@ -83,16 +82,13 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
             Some(offer.rules?.remaining(&offer.spent))
         })
     });
-    // Being told about a dead end is a hint too.
-    let has_hints = !use_restrictions().disables(Feature::Hints);
-    let is_dead_end = Memo::new(move |_| {
-        player.read(|it| {
-            has_hints && it.task().is_some_and(|task| task.hints().is_dead_end() && !task.is_over())
-        })
-    });
+    let dead_end = Memo::new(move |_| player.read(|it| it.task()?.dead_end().map(str::to_owned)));
     let remark = Memo::new(move |_| {
         player.read(|it| {
             let (task, runner) = (it.task()?, it.runner());
+            if task.is_past_win() {
+                return Some(tr!("You’re playing on. The text is about your win.").to_owned());
+            }
             let remark = task.hints().warning(runner).map(str::to_owned).or_else(|| task.win_summary(runner));
             remark.or_else(|| Some(tr!("Try this: {step}", step = task.hinted_move()?.label)))
         })
@@ -108,13 +104,11 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
             hand_off_focus(&event, ".lesson", ".lesson-foot .btn");
             player.send(AttemptInput::Backtrack);
         };
-        is_dead_end.get().then(|| {
-            show_feedback();
+        dead_end.get().map(|explanation| {
             view! {
                 <p class="lesson-said dead-end">
-                    {tr!("There’s no way to win from here.")}" "
-                    {tr!("You can play on to see why.")}
-                    <button type="button" class="btn" on:click=back>{tr!("Go back and try again")}</button>
+                    {explanation}
+                    <button type="button" class="btn" on:click=back>{tr!("Undo back to there")}</button>
                 </p>
             }
         })

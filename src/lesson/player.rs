@@ -64,6 +64,8 @@ pub struct PlayerSignals {
     changed: RwSignal<()>,
     /// Whether the final screen shows the quiz instead of the summary.
     pub quiz_open: RwSignal<bool>,
+    /// Whether the step's win has earned confetti.
+    pub is_celebrating: RwSignal<bool>,
     /// The time at which the visible part of the run starts.
     pub start_time: StoredValue<Time>,
 }
@@ -167,6 +169,7 @@ impl LessonPlayer {
             player: StoredValue::new(player),
             changed: RwSignal::new(()),
             quiz_open: RwSignal::new(false),
+            is_celebrating: RwSignal::new(false),
             start_time: StoredValue::new(Time::ZERO),
         });
         let on_input = move |input| match input {
@@ -409,7 +412,7 @@ impl LessonPlayer {
             Feedback::Announcement(text) => announce(text),
             Feedback::Notice(text) => notify(Severity::Info, text),
             Feedback::Verdict(text) => self.conclude(text),
-            Feedback::Win => self.effects.set_celebrating(true),
+            Feedback::Win => self.is_celebrating.set(true),
             Feedback::Screen(screen) => self.show_screen(screen),
             Feedback::Error(error) => notify(Severity::Warning, error.to_string()),
         }
@@ -469,7 +472,7 @@ impl LessonPlayer {
     }
 
     fn show_screen(self, screen: Screen) {
-        self.effects.set_celebrating(false);
+        self.is_celebrating.set(false);
         if screen != Screen::End {
             self.quiz_open.set(false);
         }

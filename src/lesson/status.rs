@@ -21,6 +21,7 @@ pub fn stage_config(player: &Player) -> StageConfig {
         refusal: player.question().refusal(),
         labels: lesson.labels_at(index),
         pauses_time: player.task().is_some(),
+        awaits_move: player.task().is_some_and(|it| !it.is_over() && !it.is_won() && it.dead_end().is_none()),
         show_diagram: step.is_some_and(|step| step.show == Some(StepPane::Diagram)),
         show_ordering: player.ordering().is_some(),
         solves_ordering: player.ordering() == Some(OrderingState::Revealed),

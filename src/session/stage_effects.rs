@@ -14,13 +14,12 @@ pub struct Remark {
 }
 
 handle! {
-    /// The remark, the confetti and the preview of a drag.
+    /// The remark and the preview of a drag.
     StageEffects of EffectsState
 }
 
 pub struct EffectsState {
     remark: RwSignal<Option<Rc<Remark>>>,
-    is_celebrating: RwSignal<bool>,
     drag: RwSignal<Option<Drag>>,
 }
 
@@ -30,11 +29,7 @@ pub fn use_stage_effects() -> StageEffects {
 
 impl StageEffects {
     pub(super) fn new() -> StageEffects {
-        StageEffects::from_signals(EffectsState {
-            remark: RwSignal::new(None),
-            is_celebrating: RwSignal::new(false),
-            drag: RwSignal::new(None),
-        })
+        StageEffects::from_signals(EffectsState { remark: RwSignal::new(None), drag: RwSignal::new(None) })
     }
 
     pub fn remark(self) -> Option<Rc<Remark>> {
@@ -54,15 +49,6 @@ impl StageEffects {
     /// Removes `remark` unless it has been replaced, even by one with the same text.
     pub fn expire_remark(self, remark: &Rc<Remark>) {
         self.remark.maybe_update(|current| current.take_if(|it| Rc::ptr_eq(it, remark)).is_some());
-    }
-
-    pub fn is_celebrating(self) -> bool {
-        self.is_celebrating.get()
-    }
-
-    /// Starts a new burst of confetti, or clears it.
-    pub fn set_celebrating(self, is_celebrating: bool) {
-        self.is_celebrating.set(is_celebrating);
     }
 
     /// Returns the member of a ring that the learner has picked up.

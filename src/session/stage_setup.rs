@@ -26,6 +26,8 @@ pub struct StageConfig {
     pub labels: Labels,
     /// Whether time is paused between the learner's moves.
     pub pauses_time: bool,
+    /// Whether an attempt that can still be won is waiting for the learner's next move.
+    pub awaits_move: bool,
     /// Whether the space-time diagram is shown even while the workbench is closed.
     pub show_diagram: bool,
     /// Whether the operation-ordering exercise replaces the stage.

@@ -59,10 +59,7 @@ pub fn CompactTransport(
         }
         playback.play();
     };
-    let awaits_move = Memo::new(move |_| {
-        let overlay = &setup.staging().overlay;
-        setup.config().pauses_time && overlay.paused && !overlay.handles.is_empty()
-    });
+    let awaits_move = Memo::new(move |_| setup.config().awaits_move && !playback.is_playing());
     view! {
         <div class="thin" class:idle=is_idle role="group" aria-label=tr!("Transport")>
             <button type="button" class="thin-box" aria-label=tr!("Replay") on:click=replay>

@@ -1,4 +1,4 @@
-//! The stage's passing reactions, which take no room in the layout: remarks, tips, bounces and confetti.
+//! The stage's passing reactions, which take no room in the layout: remarks, tips and bounces.
 
 use std::rc::Rc;
 use std::time::Duration;
@@ -28,7 +28,6 @@ const TAIL_REACH_PX: f64 = 20.0;
 const ANIMATION_DURATION: Duration = Duration::from_millis(600);
 /// The most events in one update that machines react to. More than that is a jump, or a blur.
 const MAX_ANIMATED_EVENTS: u32 = 12;
-const CONFETTI_PIECES: u32 = 24;
 
 /// Renders the reactions on top of the picture.
 pub fn view(stage: StageContext) -> View {
@@ -42,13 +41,7 @@ pub fn view(stage: StageContext) -> View {
         set_timeout(move || effects.expire_remark(&remark), duration);
         Some(bubble)
     };
-    let confetti = move || {
-        let piece =
-            |index: u32| view! { <i style=format!("--i:{index};--reach:{}", 40 + index * 53 % 60)></i> };
-        let pieces = || (0..CONFETTI_PIECES).map(piece).collect_view();
-        effects.is_celebrating().then(|| view! { <div class="confetti" aria-hidden="true">{pieces()}</div> })
-    };
-    view! { {remark} {confetti} }
+    view! { {remark} }
 }
 
 /// Renders a remark on free ground. While it has no room, only screen readers get it.

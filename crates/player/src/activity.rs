@@ -6,6 +6,7 @@
 //! A machine owns the state that only its kind needs. It reads two shared facts from the context: the step's [`Phase`],
 //! and the [`RunId`], since a follow-up, a trial or a linked run can take the stage in any step.
 
+mod dead_end;
 mod dial;
 mod hints;
 mod ordering;
@@ -196,8 +197,7 @@ impl Activity {
             (_, Some(RunId::Attempt)) => self.task().map(TaskState::offer).unwrap_or_default(),
             _ => Offer::default(),
         };
-        let is_over = offer.rules.is_some() && self.task().is_some_and(TaskState::is_over);
-        Offer { idle_reason: idle_reason(cx, is_over), ..offer }
+        Offer { idle_reason: idle_reason(cx, self.task().filter(|_| offer.rules.is_some())), ..offer }
     }
 
     /// Returns the handles to draw. `view` has only the messages that are visible.
@@ -205,21 +205,19 @@ impl Activity {
         if let Activity::Dial(dial) = self {
             return Vec::from_iter(dial.clock(cx, timeline));
         }
-        let Offer { rules: Some(rules), mut moves, .. } = self.offer(cx, timeline) else { return vec![] };
-        moves.retain(|open| match message_of(open.gesture) {
-            Some(id) => view.in_flight.iter().any(|message| message.msg_id == id),
-            // A machine's new handles appear along with the state that they belong to.
-            None => self.task().is_none_or(|task| task.moves().iter().any(|earlier| earlier.open == *open)),
-        });
-        let hinted = self.task().and_then(TaskState::hinted_move).map(|it| it.open.gesture);
-        let mut handles = rules.handles(timeline.world(), &moves);
-        handles.iter_mut().for_each(|handle| handle.is_hinted = hinted == Some(handle.gesture));
+        let Offer { rules: Some(rules), moves, .. } = self.offer(cx, timeline) else { return vec![] };
+        let mut handles = match self.task() {
+            Some(task) => task.handles(timeline),
+            None => rules.handles(timeline.world(), &moves),
+        };
+        let is_drawn = |id| view.in_flight.iter().any(|message| message.msg_id == id);
+        handles.retain(|handle| message_of(handle.gesture).is_none_or(is_drawn));
         handles
     }
 }
 
 /// Says why the stage has no moves at the moment.
-fn idle_reason(cx: &Context, is_attempt_over: bool) -> &'static str {
+fn idle_reason(cx: &Context, attempt: Option<&TaskState>) -> &'static str {
     match cx.runner.phase() {
         _ if cx.is_demonstrating => tr!("This run plays by itself"),
         Phase::Predict if cx.step().is_answered_on_stage() => {
@@ -228,7 +226,13 @@ fn idle_reason(cx: &Context, is_attempt_over: bool) -> &'static str {
         Phase::Predict => tr!("Answer the question first"),
         Phase::Watch => tr!("This run plays by itself"),
         Phase::Adjust => tr!("Make your choice beside the text"),
-        Phase::Solve if is_attempt_over => tr!("This attempt is over. Undo a move, or reset"),
+        _ if attempt.is_some_and(TaskState::is_playing) => tr!("Your last move is still playing out"),
+        _ if attempt.is_some_and(TaskState::can_play_on) => {
+            tr!("This step is done, but you can press “Play on”")
+        }
+        _ if attempt.and_then(TaskState::feedback).is_some() => {
+            tr!("This attempt is over. Undo a move, or reset")
+        }
         Phase::Solve => tr!("That isn’t one of your moves in this step"),
         Phase::Done => tr!("This step is done"),
     }

@@ -39,7 +39,7 @@ pub enum Feedback {
     Notice(&'static str),
     /// A new verdict to bring into view. Its text is spoken after the narration of the last event.
     Verdict(String),
-    /// A win to celebrate.
+    /// The lesson's main win, which gets confetti.
     Win,
     /// A new screen to present from its top.
     Screen(Screen),

@@ -81,6 +81,14 @@ impl Context {
         self.commands.push(Command::Show(feedback));
     }
 
+    /// Celebrates the win that is on the stage, if it's the lesson's main one and the step has no wrong guess to show.
+    pub fn celebrate(&mut self) {
+        let has_guessed_wrong = self.runner.prediction_answer().is_some_and(|answer| !answer.correct);
+        if self.runner.lesson().main_win() == Some(self.step_index()) && !has_guessed_wrong {
+            self.show(Feedback::Win);
+        }
+    }
+
     /// Reveals and speaks the next hint for the step's goal with the given index.
     pub fn reveal_hint(&mut self, goal: usize) {
         let Some(goal) = self.lesson.steps[self.runner.step_index()].goals.get(goal) else { return };

@@ -92,6 +92,8 @@ pub enum AttemptInput {
     Undo,
     /// Takes back moves until the goal is within reach again.
     Backtrack,
+    /// Brings the handles back after a win.
+    PlayOn,
     /// Reveals the next hint.
     Hint,
     /// Makes the move with this key, as soon as the previous move has played out.

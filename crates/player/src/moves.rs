@@ -2,10 +2,10 @@
 
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::runs::PrepareError;
-use faultline_course::{Lesson, Rules};
+use faultline_course::{Goal, Lesson, Rules};
 use faultline_i18n::tr;
 use faultline_scene::{Gesture, Scene};
-use faultline_sim::Timeline;
+use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Timeline};
 
 use crate::staging::bare_scene;
 
@@ -30,7 +30,7 @@ impl Move {
 
     /// Returns `true` if an author could write `key` as `name`. Case, spacing and the spelling of signs don't matter, and
     /// the kind of a timer can be left out.
-    pub(crate) fn is_named(key: &str, name: &str) -> bool {
+    pub fn is_named(key: &str, name: &str) -> bool {
         let normalize = |key: &str| key.replace([' ', '+'], "").replace('−', "-");
         let short =
             key.rsplit_once(' ').filter(|_| key.starts_with("timeout ")).map_or(key, |(short, _)| short);
@@ -126,6 +126,30 @@ pub(crate) fn play_opening(
         made[index].label = label;
     }
     Ok(made)
+}
+
+/// Returns the last position, up to the cursor, whose frame shows that an attempt from position `start` has met `goal`.
+///
+/// That isn't always the end of the winning move, because the system may recover while the move plays out.
+pub fn winning_frame(goal: &Goal, timeline: &Timeline, start: u32) -> Option<u32> {
+    // A sequence stays met, but it shows only while its last step holds.
+    let shown = match &goal.predicate {
+        sequence @ Predicate::Then(steps) => Predicate::All(vec![sequence.clone(), steps.last()?.clone()]),
+        predicate => predicate.clone(),
+    };
+    let (mut replay, mut progress, mut last) =
+        (timeline.copy_until(timeline.cursor()), Progress::new(&shown), None);
+    replay.seek(start);
+    for position in start..=timeline.cursor() {
+        let counts = ActionCounts::at_cursor(&replay);
+        let moment = Moment::new(replay.world(), &counts);
+        progress.observe(&shown, &moment);
+        if shown.is_met(&moment, &progress) {
+            last = Some(position);
+        }
+        replay.step();
+    }
+    last
 }
 
 /// Returns the lines of `script` that are neither blank nor comments.

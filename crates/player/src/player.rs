@@ -54,8 +54,8 @@ impl Player {
     /// because the stage can show a success for seconds before then.
     pub fn settled_runner(&self) -> LessonRunner {
         let mut runner = self.cx.runner.clone();
-        for (goal, cost) in self.activity.task().iter().flat_map(|task| &task.earned) {
-            runner.complete_goal(goal, *cost);
+        if let Some(task) = self.activity.task() {
+            task.settle(&mut runner);
         }
         runner
     }

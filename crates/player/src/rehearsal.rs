@@ -199,10 +199,7 @@ pub fn closing_still(lesson: &Arc<Lesson>) -> Option<Still> {
 ///
 /// Fails if a script fails, or if a listed move isn't available. The message then lists those that are.
 pub fn attempt(lesson: &Arc<Lesson>, step: usize, moves: &str) -> Result<AttemptResult, PrepareError> {
-    let mut driver = Driver::unopened(lesson, step)?;
-    driver.player.cx.reservations.is_disabled = true;
-    driver.send(Navigation::Enter)?;
-    driver.attempt(moves)?;
+    let mut driver = Driver::attempting(lesson, step, moves)?;
     driver.play_out()?;
     Ok(AttemptResult {
         goal_met: !driver.goals_met.is_empty(),
@@ -238,6 +235,15 @@ impl Driver {
     pub fn new(lesson: &Arc<Lesson>, step: usize) -> Result<Driver, PrepareError> {
         let mut driver = Driver::unopened(lesson, step)?;
         driver.send(Navigation::Enter)?;
+        Ok(driver)
+    }
+
+    /// Starts an attempt at a step's goals with `moves`, as [`attempt`] does. It reserves no room on the stage.
+    pub fn attempting(lesson: &Arc<Lesson>, step: usize, moves: &str) -> Result<Driver, PrepareError> {
+        let mut driver = Driver::unopened(lesson, step)?;
+        driver.player.cx.reservations.is_disabled = true;
+        driver.send(Navigation::Enter)?;
+        driver.attempt(moves)?;
         Ok(driver)
     }
 

@@ -206,11 +206,14 @@ impl LessonRunner {
         self.lesson.puzzle.as_ref().filter(|_| self.screen == Screen::Step(0))
     }
 
-    /// If the current step is a puzzle's task, returns the stars for a win in `moves` moves, and keeps the best result.
-    pub(crate) fn record_win(&mut self, moves: u32) -> Option<u8> {
-        let stars = self.puzzle()?.stars(moves, self.progress.used_hint);
+    /// Returns the stars for winning in this many moves, or `None` if the lesson isn't a puzzle.
+    pub(crate) fn stars_for(&self, moves: u32) -> Option<u8> {
+        Some(self.puzzle()?.stars(moves, self.progress.used_hint))
+    }
+
+    /// Records a puzzle's stars, unless an earlier win had more.
+    pub(crate) fn record_stars(&mut self, stars: u8) {
         self.progress.stars = self.progress.stars.max(stars);
-        Some(stars)
     }
 
     /// Returns `true` if a hint would put a star out of reach.

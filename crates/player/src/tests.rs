@@ -461,6 +461,56 @@ fn running_out_of_moves_fails() {
     );
 }
 
+#[test]
+fn loss_names_the_missing_condition() {
+    let mut step = task_step();
+    step.goals[0].predicate = Predicate::All(vec![Predicate::Quiet, field("C2", "holder")]);
+    step.goals[0].conditions = vec!["All is quiet".to_owned(), "C2 has the lock".to_owned()];
+    let mut driver = Driver::open(step);
+    ["ask", "drop C1->Lock Acquire", "drop C2->Lock Acquire"].into_iter().for_each(|key| driver.make(key));
+    assert_eq!(driver.player.checklist(0, &driver.timeline), [true, false]);
+    assert_eq!(driver.feedback().unwrap(), "No moves are left. Still missing: C2 has the lock.");
+}
+
+#[test]
+fn task_ends_on_the_frame_that_shows_the_win() {
+    let mut step = task_step();
+    step.goals[0].predicate = Predicate::InFlight { from: None, to: Some("C1".to_owned()), kind: None };
+    let mut driver = Driver::open(step);
+    driver.make("deliver C1->Lock Acquire");
+    assert!(driver.task().is_won());
+    assert_eq!(driver.scene().messages.len(), 1, "the move would have gone on to deliver the reply");
+}
+
+#[test]
+fn next_handle_is_there_while_the_move_plays_and_cuts_it_short() {
+    let mut step = task_step();
+    step.task.as_mut().unwrap().requests[0].when = Some(field("C1", "holder"));
+    step.goals[0].mistakes.clear();
+    let mut driver = Driver::open(step);
+    driver.send(AttemptInput::Move("deliver C1->Lock Acquire".to_owned())).unwrap();
+    let ask = driver.task().next_moves()[0].open;
+    assert_eq!(driver.scene().handles[0].gesture, ask.gesture);
+    driver.send(Touch::Use(ask)).unwrap();
+    driver.send(Input::Seek).unwrap();
+    assert_eq!(driver.moves_made(), ["deliver C1->Lock Acquire", "ask"]);
+}
+
+#[test]
+fn confetti_is_for_the_main_win_and_never_for_a_wrong_guess() {
+    let celebrates = |steps: Vec<Step>, guess| {
+        let mut driver =
+            Driver::new(&Arc::new(Lesson { steps, ..Lesson::clone(&lesson(task_step())) }), 0).unwrap();
+        driver.send(crate::QuestionInput::Predict(guess)).unwrap();
+        driver.player.cx.celebrate();
+        !driver.player.cx.commands.is_empty()
+    };
+    let step = || Step { prediction: prediction_step().prediction, ..task_step() };
+    assert!(celebrates(vec![step()], 0));
+    assert!(!celebrates(vec![step()], 1));
+    assert!(!celebrates(vec![step(), task_step()], 0));
+}
+
 /// Returns `true` if the progress that the page saves has the goal.
 fn is_saved(driver: &Driver) -> bool {
     driver.player.settled_runner().goal_cost("second").is_some()

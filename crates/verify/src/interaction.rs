@@ -11,6 +11,7 @@ use faultline_player::task::{
 use faultline_scene::{Node, Tone};
 
 use super::consequences::{CONSEQUENCE_SECONDS, silent_faults};
+use super::impatient_play::play_impatiently;
 use super::random_play::play_randomly;
 use super::staging::check_stills;
 use super::{LessonCheck, Report, step_subject};
@@ -21,6 +22,8 @@ const MAX_LIST_STEPS: usize = 2;
 const TASK_PLAYS: (u32, u64) = (200, 12);
 /// The same for a playground, where time passes between inputs.
 const PLAYGROUND_PLAYS: (u32, u64) = (30, 24);
+/// The number of attempts at an open task that tap during its animations.
+const IMPATIENT_PLAYS: u32 = 20;
 
 /// Checks that a lesson is mostly played on the stage, on one scene, and ends in a playground.
 pub(super) fn check_shape(lesson: &Lesson, report: &mut Report) {
@@ -123,6 +126,18 @@ pub(super) fn check_play(lesson: &Arc<Lesson>, index: usize, percent: u32, repor
             LessonCheck::AnyPlayWorks,
             &step_subject(lesson, index),
             check_random_play(lesson, index, percent),
+        );
+    }
+}
+
+/// Plays a step's open task without waiting for its animations.
+pub(super) fn check_impatient_play(lesson: &Arc<Lesson>, index: usize, percent: u32, report: &mut Report) {
+    if lesson.steps[index].task.is_some() {
+        let result = play_impatiently(lesson, index, (IMPATIENT_PLAYS * percent).div_ceil(100));
+        report.record(
+            LessonCheck::VerdictsMatchFrames,
+            &step_subject(lesson, index),
+            result.map_err(|it| it.to_string()),
         );
     }
 }

@@ -10,7 +10,9 @@
 mod answers;
 mod consequences;
 mod execution;
+mod first_moves;
 pub mod frames;
+mod impatient_play;
 mod interaction;
 mod known_failures;
 mod language;
@@ -64,6 +66,10 @@ pub enum LessonCheck {
     /// Random taps, drags and undos in an open task or a playground all get a response, and lead to legible frames with a
     /// truthful verdict.
     AnyPlayWorks,
+    /// With taps at random moments of a task's animations, every announcement and handle agrees with the frame on screen.
+    VerdictsMatchFrames,
+    /// Tapping the most prominent thing first doesn't lose a lesson's first step, and loses no other without feedback.
+    FirstMovesAreFair,
     /// Numeric options are in ascending order.
     NumbersAscend,
     /// The text contains no raw program values, such as field names or brackets.
@@ -94,6 +100,8 @@ impl LessonCheck {
         LessonCheck::TasksNeedThought,
         LessonCheck::StepsAreInteractive,
         LessonCheck::AnyPlayWorks,
+        LessonCheck::VerdictsMatchFrames,
+        LessonCheck::FirstMovesAreFair,
         LessonCheck::NumbersAscend,
         LessonCheck::LanguageIsPlain,
         LessonCheck::TermsAreIntroduced,
@@ -128,6 +136,8 @@ impl LessonCheck {
             LessonCheck::TasksNeedThought => "tasks can't be won without thought",
             LessonCheck::StepsAreInteractive => "steps are played on one scene",
             LessonCheck::AnyPlayWorks => "random play gets responses, verdicts and legible frames",
+            LessonCheck::VerdictsMatchFrames => "verdicts and handles agree with the frame on screen",
+            LessonCheck::FirstMovesAreFair => "the obvious first move doesn't just lose",
             LessonCheck::NumbersAscend => "numeric options ascend",
             LessonCheck::LanguageIsPlain => "text is free of code-like notation",
             LessonCheck::TermsAreIntroduced => "terms are used and defined",
@@ -288,7 +298,9 @@ enum Task {
     Step(usize),
     Quiz(usize),
     Searches(usize),
+    FirstMoves(usize),
     RandomPlay(usize),
+    ImpatientPlay(usize),
     Text,
 }
 
@@ -297,6 +309,8 @@ impl Task {
     fn is_needed_for(self, check: LessonCheck) -> bool {
         match check {
             LessonCheck::AnyPlayWorks => matches!(self, Task::RandomPlay(_)),
+            LessonCheck::VerdictsMatchFrames => matches!(self, Task::ImpatientPlay(_)),
+            LessonCheck::FirstMovesAreFair => matches!(self, Task::FirstMoves(_)),
             LessonCheck::FixesHold => matches!(self, Task::Searches(_)),
             LessonCheck::GoalsCanBeReached | LessonCheck::RunsAreWatchable => {
                 !matches!(self, Task::RandomPlay(_))
@@ -325,10 +339,9 @@ impl Checker {
     pub fn new(lesson: Lesson) -> Checker {
         let report = Report::new(&lesson);
         let (runs, steps) = (0..runs::all(&lesson).len(), 0..lesson.steps.len());
-        let tasks = runs
-            .map(Task::Run)
-            .chain(steps.clone().map(Task::Step))
-            .chain(steps.flat_map(|it| [Task::Searches(it), Task::RandomPlay(it)]));
+        let tasks = runs.map(Task::Run).chain(steps.clone().map(Task::Step)).chain(steps.flat_map(|it| {
+            [Task::Searches(it), Task::FirstMoves(it), Task::RandomPlay(it), Task::ImpatientPlay(it)]
+        }));
         let tasks = tasks.chain((0..lesson.quiz.len()).map(Task::Quiz)).chain([Task::Text]).collect();
         Checker {
             lesson: Arc::new(lesson),
@@ -345,7 +358,12 @@ impl Checker {
     /// Skips the tasks' searches and random play, which take most of the time.
     #[must_use]
     pub fn without_searches(mut self) -> Checker {
-        self.tasks.retain(|task| !matches!(task, Task::Searches(_) | Task::RandomPlay(_)));
+        self.tasks.retain(|task| {
+            !matches!(
+                task,
+                Task::Searches(_) | Task::FirstMoves(_) | Task::RandomPlay(_) | Task::ImpatientPlay(_)
+            )
+        });
         for (index, step) in self.lesson.steps.iter().enumerate() {
             for goal in step.goals.iter().filter(|_| step.task.is_some()) {
                 let subject = format!("{}, goal {}", step_subject(&self.lesson, index), goal.id);
@@ -364,14 +382,14 @@ impl Checker {
     /// Runs only the searches, which prove a puzzle's par and the outcome of each repair.
     #[must_use]
     pub fn only_searches(mut self) -> Checker {
-        self.tasks.retain(|task| matches!(task, Task::Searches(_)));
+        self.tasks.retain(|task| matches!(task, Task::Searches(_) | Task::FirstMoves(_)));
         self
     }
 
     /// Runs only the random plays.
     #[must_use]
     pub fn only_random_play(mut self) -> Checker {
-        self.tasks.retain(|task| matches!(task, Task::RandomPlay(_)));
+        self.tasks.retain(|task| matches!(task, Task::RandomPlay(_) | Task::ImpatientPlay(_)));
         self
     }
 
@@ -394,7 +412,11 @@ impl Checker {
         let runs = runs::all(&self.lesson);
         self.tasks.retain(|task| match *task {
             Task::Run(run) => runs[run].step == Some(index),
-            Task::Step(step) | Task::Searches(step) | Task::RandomPlay(step) => step == index,
+            Task::Step(step)
+            | Task::Searches(step)
+            | Task::FirstMoves(step)
+            | Task::RandomPlay(step)
+            | Task::ImpatientPlay(step) => step == index,
             Task::Quiz(_) | Task::Text => false,
         });
         self
@@ -423,6 +445,10 @@ impl Checker {
             Some(Task::Quiz(question)) => staging::check_quiz_run(lesson, question, report),
             Some(Task::Searches(step)) => interaction::check_step(lesson, step, report),
             Some(Task::RandomPlay(step)) => interaction::check_play(lesson, step, *play_percent, report),
+            Some(Task::FirstMoves(step)) => first_moves::check(lesson, step, report),
+            Some(Task::ImpatientPlay(step)) => {
+                interaction::check_impatient_play(lesson, step, *play_percent, report)
+            }
             Some(Task::Text) => {
                 language::check_language(lesson, rehearsals, report);
                 answers::check_answers(lesson, report);

@@ -84,7 +84,10 @@ fn try_input(driver: &mut Driver, input: Input, pause_ms: f64) -> Result<(), Str
     driver.play_out().map_err(|error| error.to_string())?;
     let has_played_out =
         driver.player.run().is_some_and(|run| run.has_finished && run.is_at_end(&driver.timeline));
-    if !driver.player.task().is_some_and(|task| task.is_over() || has_played_out && !task.moves().is_empty())
+    if !driver
+        .player
+        .task()
+        .is_some_and(|task| task.is_over() || task.is_won() || has_played_out && !task.moves().is_empty())
     {
         return Err("the task is stuck".to_owned());
     }

@@ -200,6 +200,16 @@ impl Lesson {
         matches!(&self.steps[..], [only] if only.playground.is_some())
     }
 
+    /// Returns the index of the step with the main win: a puzzle's task, or else the last repair, or else the last challenge.
+    pub fn main_win(&self) -> Option<usize> {
+        if self.puzzle.is_some() {
+            return Some(0);
+        }
+        let is_challenge = |step: &Step| step.dial.is_some() || !step.goals.is_empty() && !step.has_dares();
+        let repair = self.steps.iter().rposition(|step| step.repairs().is_some());
+        repair.or_else(|| self.steps.iter().rposition(is_challenge))
+    }
+
     /// Returns a copy of the lesson in which the repair step at `index` is the task before it, on the system with the
     /// given repair. Returns `None` if there is no such repair.
     pub fn with_repair(&self, index: usize, option: usize) -> Option<Lesson> {

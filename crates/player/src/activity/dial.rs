@@ -172,7 +172,7 @@ impl DialState {
         self.results[value] = Some(meets_goal);
         if meets_goal {
             if cx.runner.phase() == Phase::Adjust {
-                cx.show(Feedback::Win);
+                cx.celebrate();
             }
             cx.runner.finish(Phase::Adjust);
         }

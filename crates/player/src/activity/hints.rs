@@ -15,8 +15,9 @@ pub struct Hints {
     /// The position, or `None` if the search doesn't know this system, because a repair, the URL or the workbench has
     /// changed it.
     position: Option<Inquiry>,
-    /// The search's last answer, which may be about an earlier position.
-    answer: Option<(Inquiry, Advice)>,
+    advice: Option<Advice>,
+    /// Whether the learner has asked for any hint.
+    was_asked: bool,
     /// Whether the learner has asked to see the next move.
     wants_move: bool,
     /// Whether the learner has been told what a hint costs, so that the next request gets one.
@@ -25,8 +26,9 @@ pub struct Hints {
 
 impl Hints {
     pub(super) fn move_to(&mut self, position: Option<Inquiry>) {
-        self.position = position;
-        (self.wants_move, self.knows_cost) = (false, false);
+        if self.position != position {
+            *self = Hints { position, ..Hints::default() };
+        }
     }
 
     /// Returns the question that the search has yet to answer.
@@ -34,33 +36,26 @@ impl Hints {
         self.position.as_ref().filter(|_| self.advice().is_none())
     }
 
-    pub(super) fn accept(&mut self, inquiry: Inquiry, advice: Advice, cx: &mut Context) {
-        if self.position.as_ref() != Some(&inquiry) {
-            return;
+    pub(super) fn accept(&mut self, inquiry: Inquiry, advice: Advice) {
+        if self.position.as_ref() == Some(&inquiry) {
+            self.advice = Some(advice);
         }
-        let was_stuck = self.answer.as_ref().is_some_and(|(_, earlier)| earlier.last_winnable.is_some());
-        if advice.last_winnable.is_some() && !was_stuck {
-            cx.show(Feedback::Announcement(tr!("There’s no way to win from here.").to_owned()));
-        }
-        self.answer = Some((inquiry, advice));
     }
 
     /// Returns the search's answer for the current position, once it has arrived.
     pub(super) fn advice(&self) -> Option<&Advice> {
-        let (inquiry, advice) = self.answer.as_ref()?;
-        (self.position.as_ref() == Some(inquiry)).then_some(advice)
+        self.advice.as_ref()
     }
 
-    /// Returns `true` if the task's goal is out of reach.
-    pub fn is_dead_end(&self) -> bool {
-        self.advice().is_some_and(|advice| advice.last_winnable.is_some())
+    pub(super) fn was_asked(&self) -> bool {
+        self.was_asked
     }
 
-    /// Returns `true` if the search may be able to point out the next move, and hasn't been asked to.
-    pub fn can_show_move(&self) -> bool {
+    /// Returns `true` if the search may have something to say about the next move, and hasn't been asked to.
+    pub(super) fn can_show_move(&self) -> bool {
         self.position.is_some()
             && !self.wants_move
-            && self.advice().is_none_or(|advice| advice.next.is_some())
+            && self.advice().is_none_or(|advice| advice.next.is_some() || advice.last_winnable.is_some())
     }
 
     /// Returns the key of the next move, if the learner has asked for it.
@@ -79,6 +74,7 @@ impl Hints {
             self.knows_cost = true;
             return cx.show(Feedback::Verdict(cost_warning().to_owned()));
         }
+        self.was_asked = true;
         cx.runner.record_hint();
         match cx.runner.hinted_goal() {
             Some(goal) => cx.reveal_hint(goal),

@@ -2,6 +2,8 @@
 //!
 //! ```text
 //! Deciding ──move──► Playing ──its last frame──► Won, Lost, or Deciding again
+//!     ▲                                           │
+//!     └───────────────── play on ─────────────────┘
 //! ```
 //!
 //! A move is executed at once and then played back. Its goals are earned at once too, so that leaving early loses nothing,
@@ -10,12 +12,14 @@
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::{Inline, Rules, Settings, plain_text};
 use faultline_i18n::tr;
+use faultline_scene::{Gesture, Handle};
 use faultline_sim::Timeline;
 
 use super::Hints;
+use super::dead_end::{self, DeadEnd};
 use crate::context::Context;
 use crate::gestures::Offer;
-use crate::moves::{Move, add_labels, available, play_opening};
+use crate::moves::{Move, add_labels, available, play_opening, winning_frame};
 use crate::prepare::prepare_setup;
 use crate::runner::{LessonRunner, Phase};
 use crate::staging::bare_scene;
@@ -33,8 +37,11 @@ enum Turn {
     Playing {
         before: Vec<Move>,
         after: Vec<Move>,
+        /// The handles of `after`, which are drawn already, so that the learner never waits for one.
+        handles: Vec<Handle>,
     },
-    Won,
+    /// The frame that shows the win stays. The learner may play on with these moves.
+    Won(Vec<Move>),
     /// The attempt has ended with this feedback.
     Lost(Vec<Inline>),
 }
@@ -46,6 +53,8 @@ pub struct Win {
     pub length: u32,
     /// The stars that it earns in a puzzle.
     pub stars: Option<u8>,
+    /// Whether it has had its verdict.
+    is_announced: bool,
 }
 
 /// The learner's attempts at a task.
@@ -65,8 +74,12 @@ pub struct TaskState {
     queued: Option<OpenMove>,
     win: Option<Win>,
     /// The goals that any attempt has earned. The runner gets them only with the verdict.
-    pub(crate) earned: Vec<(String, GoalCost)>,
+    earned: Vec<(String, GoalCost)>,
+    /// The same for a puzzle's stars.
+    earned_stars: u8,
     hints: Hints,
+    /// The dead end that the learner has been told about.
+    dead_end: Option<DeadEnd>,
 }
 
 /// Queries.
@@ -75,7 +88,7 @@ impl TaskState {
     pub fn moves(&self) -> &[Move] {
         match &self.turn {
             Turn::Deciding(moves) | Turn::Playing { before: moves, .. } => moves,
-            Turn::Won | Turn::Lost(_) => &[],
+            Turn::Won(_) | Turn::Lost(_) => &[],
         }
     }
 
@@ -96,7 +109,11 @@ impl TaskState {
 
     /// Returns the current position, if the search can reach it.
     fn position(&self) -> Option<Inquiry> {
-        Some(Inquiry { step: self.step.filter(|_| self.is_unmodified)?, repair: None, moves: self.history() })
+        Some(Inquiry {
+            step: self.step.filter(|_| self.is_unmodified && !self.is_past_win())?,
+            repair: None,
+            moves: self.history(),
+        })
     }
 
     fn last_move(&self) -> Option<&Move> {
@@ -104,25 +121,56 @@ impl TaskState {
     }
 
     /// Returns the legal moves. While one plays out, those are the moves that will follow it.
+    pub fn next_moves(&self) -> &[Move] {
+        match &self.turn {
+            Turn::Deciding(moves) | Turn::Playing { after: moves, .. } | Turn::Won(moves) => moves,
+            Turn::Lost(_) => &[],
+        }
+    }
+
+    /// Returns the moves that the stage offers.
     pub fn offer(&self) -> Offer<'_> {
-        let moves = match &self.turn {
-            Turn::Deciding(moves) | Turn::Playing { after: moves, .. } if self.win.is_none() => {
-                moves.iter().map(|it| it.open).collect()
-            }
-            _ => vec![],
-        };
+        // After a win, buttons would compete with the main one. An envelope that waits can always be tapped.
+        let is_offered = |it: &OpenMove| !self.is_over() || matches!(it.gesture, Gesture::Deliver(_));
+        let moves = self.next_moves().iter().map(|it| it.open).filter(is_offered).collect();
         let spent = self.last_move().map_or_else(Spent::default, |made| made.spent);
         Offer { rules: Some(&self.rules), moves, spent, ..Offer::default() }
     }
 
-    /// Returns `true` once a win or a loss has had its verdict.
+    /// Returns the handles of the moves in [`TaskState::offer`].
+    pub(super) fn handles(&self, timeline: &Timeline) -> Vec<Handle> {
+        if let Turn::Playing { handles, .. } = &self.turn {
+            return handles.clone();
+        }
+        let hinted = self.hinted_move().map(|it| it.open.gesture);
+        let mut handles = self.rules.handles(timeline.world(), &self.offer().moves);
+        handles.iter_mut().for_each(|handle| handle.is_hinted = hinted == Some(handle.gesture));
+        handles
+    }
+
+    /// Returns `true` while a move plays out.
+    pub fn is_playing(&self) -> bool {
+        matches!(self.turn, Turn::Playing { .. })
+    }
+
+    /// Returns `true` once a win or a loss has had its verdict, unless the learner plays on.
     pub fn is_over(&self) -> bool {
-        matches!(self.turn, Turn::Won | Turn::Lost(_))
+        matches!(self.turn, Turn::Won(_) | Turn::Lost(_))
     }
 
     /// Returns `true` once a win has had its verdict.
     pub fn is_won(&self) -> bool {
-        matches!(self.turn, Turn::Won)
+        self.win.is_some_and(|win| win.is_announced)
+    }
+
+    /// Returns `true` if the learner has won, and may go on making moves.
+    pub fn can_play_on(&self) -> bool {
+        matches!(&self.turn, Turn::Won(moves) if !moves.is_empty())
+    }
+
+    /// Returns `true` if the learner has made moves since the win, so that the stage no longer shows it.
+    pub fn is_past_win(&self) -> bool {
+        self.win.zip(self.made.last()).is_some_and(|(win, (_, before))| *before >= win.length)
     }
 
     /// Returns the win, even if its move is still playing.
@@ -135,20 +183,42 @@ impl TaskState {
         if let Turn::Lost(feedback) = &self.turn { Some(feedback) } else { None }
     }
 
+    /// Returns the reason why the goal is out of reach, once it's time to say so. The learner can still make moves.
+    pub fn dead_end(&self) -> Option<&str> {
+        Some(&self.dead_end.as_ref().filter(|_| !self.is_over())?.explanation)
+    }
+
+    /// Returns `true` if a hint would show the next move, or reveal that there is none.
+    pub fn has_hint(&self) -> bool {
+        !self.is_over() && !self.is_won() && self.dead_end.is_none() && self.hints.can_show_move()
+    }
+
+    /// Gives `runner` everything that has been earned, even if it has had no verdict yet.
+    pub(crate) fn settle(&self, runner: &mut LessonRunner) {
+        for (goal, cost) in &self.earned {
+            runner.complete_goal(goal, *cost);
+        }
+        runner.record_stars(self.earned_stars);
+    }
+
     pub fn hints(&self) -> &Hints {
         &self.hints
     }
 
     /// Returns the move that a hint circles.
     pub fn hinted_move(&self) -> Option<&Move> {
-        let key = self.hints.next_move()?;
+        let key = self.hints.next_move().filter(|_| !self.is_playing())?;
         self.moves().iter().find(|it| it.key == key)
     }
 
     /// Compares the winning attempt with the shortest one.
     pub fn win_summary(&self, runner: &LessonRunner) -> Option<String> {
         // A task that tests a prediction is an experiment, and has no shortest way. A puzzle shows its stars instead.
-        if !self.is_won() || runner.current_step()?.has_prediction() || runner.puzzle().is_some() {
+        if !self.is_won()
+            || self.is_past_win()
+            || runner.current_step()?.has_prediction()
+            || runner.puzzle().is_some()
+        {
             return None;
         }
         let (advice, count) = (self.hints.advice()?, self.made.len());
@@ -172,7 +242,9 @@ impl TaskState {
             queued: None,
             win: None,
             earned: vec![],
+            earned_stars: 0,
             hints: Hints::default(),
+            dead_end: None,
         }
     }
 
@@ -189,6 +261,7 @@ impl TaskState {
             Input::Attempt(AttemptInput::Reset) => self.begin(cx)?,
             Input::Attempt(AttemptInput::Hint) => {
                 self.hints.reveal(cx);
+                self.reveal_dead_end(cx, timeline);
                 if let Some(next) = self.hinted_move() {
                     cx.show(Feedback::Announcement(next.label.clone()));
                 }
@@ -209,14 +282,16 @@ impl TaskState {
             Input::Attempt(AttemptInput::Undo) if self.queued.is_some() => self.queued = None,
             Input::Attempt(AttemptInput::Undo) => self.undo(cx, timeline),
             Input::Attempt(AttemptInput::Backtrack) => {
-                let Some(count) = self.hints.advice().and_then(|advice| advice.last_winnable) else {
-                    return Ok(());
-                };
+                let Some(dead_end) = &self.dead_end else { return Ok(()) };
                 self.queued = None;
-                self.made.truncate(count.saturating_sub(self.opening.len()) + 1);
+                self.made.truncate(dead_end.fatal_move + 1);
                 self.undo(cx, timeline);
             }
-            Input::Advise(inquiry, advice) => self.hints.accept(inquiry, advice, cx),
+            Input::Attempt(AttemptInput::PlayOn) => self.play_on(),
+            Input::Advise(inquiry, advice) => {
+                self.hints.accept(inquiry, advice);
+                self.reveal_dead_end(cx, timeline);
+            }
             Input::Tick(_) | Input::Seek => self.make_queued_move(cx, timeline)?,
             _ => {}
         }
@@ -227,7 +302,7 @@ impl TaskState {
     pub(super) fn begin(&mut self, cx: &mut Context) -> Result {
         let mut run = prepare_setup(&cx.lesson, cx.step_index(), &cx.overrides)?;
         self.opening = play_opening(&cx.lesson, cx.step_index(), &mut run.timeline)?;
-        (self.made, self.queued) = (vec![], None);
+        (self.made, self.queued, self.win, self.dead_end) = Default::default();
         self.is_unmodified = cx.overrides == Settings::default();
         if cx.runner.puzzle().is_some() {
             self.earned.clear();
@@ -246,8 +321,16 @@ impl TaskState {
         }
         let mut moves = available(timeline, &self.rules, self.last_move());
         add_labels(&mut moves, &self.rules, &bare_scene(&cx.lesson, cx.step_index(), timeline));
-        (self.turn, self.win) = (Turn::Deciding(moves), None);
+        self.turn = Turn::Deciding(moves);
+        self.win.take_if(|win| !win.is_announced || timeline.cursor() < win.length);
+        self.dead_end.take_if(|dead_end| self.made.len() <= dead_end.fatal_move);
         self.hints.move_to(self.position());
+    }
+
+    fn play_on(&mut self) {
+        if let Turn::Won(moves) = &self.turn {
+            self.turn = Turn::Deciding(moves.clone());
+        }
     }
 
     /// Makes a move, cutting the previous one short. An animation never makes the learner wait.
@@ -257,6 +340,7 @@ impl TaskState {
         cx: &mut Context,
         timeline: &Timeline,
     ) -> Result {
+        self.play_on();
         self.queued = Some(chosen);
         if !is_at_decision(cx, timeline) && !cx.skip_to_end(timeline) {
             cx.finish_run(timeline);
@@ -270,21 +354,20 @@ impl TaskState {
         let is_due = self.is_over() || is_at_decision(cx, timeline);
         let Some(queued) = self.queued.take_if(|_| is_due) else { return Ok(()) };
         let Some(chosen) = self.moves().iter().find(|it| it.open == queued).cloned() else {
-            cx.show(Feedback::Remark(
-                None,
-                tr!("Too late: your last move had already played out").to_owned(),
-            ));
+            // After a win, the tap has only skipped the animation.
+            if !self.is_won() {
+                cx.show(Feedback::Remark(None, tr!("That move is no longer possible").to_owned()));
+            }
             return Ok(());
         };
         let mut next = chosen.apply(timeline, &self.rules)?;
-        let (start, end) = (timeline.cursor(), next.cursor());
-        self.turn = Turn::Playing {
-            before: self.moves().to_vec(),
-            after: available(&next, &self.rules, Some(&chosen)),
-        };
+        let (start, after) = (timeline.cursor(), available(&next, &self.rules, Some(&chosen)));
+        let handles = self.rules.handles(next.world(), &after.iter().map(|it| it.open).collect::<Vec<_>>());
+        self.turn = Turn::Playing { before: self.moves().to_vec(), after, handles };
         self.made.push((chosen, start));
         self.hints.move_to(self.position());
         self.earn_goals(cx, &mut next, start);
+        let end = next.cursor();
         next.seek(start);
         if let Some(run) = &mut cx.run {
             run.play_move(&next, end, if self.rules.flow.0 == 0 { MOVE_TIME_SCALE } else { 1.0 });
@@ -293,18 +376,23 @@ impl TaskState {
         Ok(())
     }
 
-    /// Earns the goals that `timeline` meets between position `start` and its cursor.
+    /// Earns the goals that `timeline` meets between position `start` and its cursor, and ends it on the frame that
+    /// shows the win.
     fn earn_goals(&mut self, cx: &mut Context, timeline: &mut Timeline, start: u32) {
-        let Some(run) = cx.run.as_ref().filter(|_| cx.counts_goals()) else { return };
+        let Some(run) = cx.run.as_ref().filter(|_| cx.counts_goals() && !self.is_won()) else { return };
         let (mut watcher, length, mut goals) = (run.watcher.clone(), timeline.cursor(), vec![]);
         timeline.seek(start);
         while timeline.cursor() < length && timeline.step().is_some() {
             goals.extend(watcher.observe(timeline).goals);
         }
         let Some((goal, _)) = goals.first() else { return };
+        let won = cx.step().goals.iter().find(|it| it.id == *goal);
+        let length = won.and_then(|it| winning_frame(it, timeline, run.start())).unwrap_or(length);
+        *timeline = timeline.copy_until(length);
         cx.runner.record_attack(goal, self.history().join("\n"));
-        let stars = if self.is_unmodified { cx.runner.record_win(self.made.len() as u32) } else { None };
-        self.win = Some(Win { length, stars });
+        let stars = cx.runner.stars_for(self.made.len() as u32).filter(|_| self.is_unmodified);
+        self.earned_stars = self.earned_stars.max(stars.unwrap_or_default());
+        self.win = Some(Win { length, stars, is_announced: false });
         self.earned.extend(goals);
     }
 
@@ -330,7 +418,9 @@ impl TaskState {
             run.play_until(cursor);
         }
         match run.id {
-            RunId::Attempt if counts_goals => self.earned.extend(report.goals.iter().cloned()),
+            RunId::Attempt if counts_goals && !self.is_won() => {
+                self.earned.extend(report.goals.iter().cloned())
+            }
             // A move plays out first, but a demonstration ends at once.
             RunId::Demonstration => {
                 let is_new = |(goal, _): &(String, GoalCost)| cx.runner.goal_cost(goal).is_none();
@@ -353,22 +443,54 @@ impl TaskState {
         if self.is_over() {
             return;
         }
+        if self.is_won() {
+            return self.await_move(cx, timeline);
+        }
         if !goals.is_empty() {
-            cx.show(Feedback::Win);
             cx.show(Feedback::Verdict(tr!("Done. {verdict}", verdict = Question { cx }.verdict(None))));
             if cx.runner.phase() == Phase::Done {
-                self.win.get_or_insert(Win { length: timeline.cursor(), stars: None });
-                self.turn = Turn::Won;
-                return;
+                return self.announce_win(cx, timeline);
             }
         } else if let Some(&(goal, mistake)) = mistakes.first() {
             return self.lose(cx.step().goals[goal].mistakes[mistake].feedback.clone(), cx);
         }
         self.await_move(cx, timeline);
         if self.moves().is_empty() {
-            let text = tr!("No moves are left, and the goal isn’t met. Undo a move, or reset.");
-            self.lose(vec![Inline::Text(text.to_owned())], cx);
+            let text = dead_end::explain(tr!("No moves are left."), self.fatal_move(), cx, timeline);
+            self.lose(vec![Inline::Text(text)], cx);
         }
+        self.reveal_dead_end(cx, timeline);
+    }
+
+    fn announce_win(&mut self, cx: &mut Context, timeline: &Timeline) {
+        let stars = self.win.and_then(|win| win.stars);
+        self.win = Some(Win { length: timeline.cursor(), stars, is_announced: true });
+        cx.runner.record_stars(self.earned_stars);
+        cx.celebrate();
+        self.await_move(cx, timeline);
+        // A puzzle counts its moves, and a follow-up run continues from the win.
+        let can_play_on = cx.runner.puzzle().is_none() && cx.step().follow_ups.is_empty();
+        self.turn = Turn::Won(if can_play_on { self.moves().to_vec() } else { vec![] });
+    }
+
+    /// Returns the learner's move that put the goal out of reach and its index, if the search has found one.
+    fn fatal_move(&self) -> Option<(usize, &Move)> {
+        let index = self.hints.advice()?.last_winnable?.saturating_sub(self.opening.len());
+        Some((index, &self.made.get(index)?.0))
+    }
+
+    /// Tells the learner about a dead end if it's time, or brings its explanation up to date.
+    fn reveal_dead_end(&mut self, cx: &mut Context, timeline: &Timeline) {
+        let (Turn::Deciding(moves), Some(fatal)) = (&self.turn, self.fatal_move()) else { return };
+        let explanation = dead_end::explain(tr!("You can’t win from here."), Some(fatal), cx, timeline);
+        let dead_end = DeadEnd { fatal_move: fatal.0, explanation };
+        if self.dead_end.is_none() {
+            if !self.hints.was_asked() && !dead_end.is_due(self.made.len(), moves) {
+                return;
+            }
+            cx.show(Feedback::Verdict(dead_end.explanation.clone()));
+        }
+        self.dead_end = Some(dead_end);
     }
 
     fn lose(&mut self, feedback: Vec<Inline>, cx: &mut Context) {

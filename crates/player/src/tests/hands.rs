@@ -118,18 +118,43 @@ fn undo_takes_back_both_directions_of_a_cut() {
 }
 
 #[test]
-fn dead_end_leads_back_to_the_last_winnable_position() {
+fn dead_end_is_explained_two_moves_later_and_leads_back() {
     let (mut driver, mut adviser) = (open(0), Adviser::default());
     driver.make("timeout S1");
-    driver.consult(&mut adviser);
-    assert!(!driver.task().hints().is_dead_end());
     let digest = driver.timeline.digest();
     // S3 has no vote to forget yet.
-    ["reboot S3", "timeout S2"].into_iter().for_each(|key| driver.make(key));
-    driver.consult(&mut adviser);
-    assert!(driver.task().hints().is_dead_end());
+    for key in ["reboot S3", "timeout S2", "deliver S2->S3 RequestVote"] {
+        driver.send(AttemptInput::Move(key.to_owned())).unwrap();
+        driver.consult(&mut adviser);
+        assert_eq!((driver.task().dead_end(), driver.task().has_hint()), (None, true), "during `{key}`");
+        driver.play_out().unwrap();
+    }
+    assert!(driver.task().dead_end().unwrap().ends_with("The chance was lost at move 2 (Reboot S3)."));
+    driver.act(AttemptInput::Undo);
+    assert!(driver.task().dead_end().is_some(), "one move back is still a dead end");
     driver.act(AttemptInput::Backtrack);
-    assert_eq!(driver.timeline.digest(), digest);
+    assert_eq!((driver.timeline.digest(), driver.task().dead_end()), (digest, None));
+}
+
+#[test]
+fn hint_reveals_a_dead_end_at_once() {
+    let mut driver = open(0);
+    driver.make("reboot S3");
+    driver.act(AttemptInput::Hint);
+    driver.consult(&mut Adviser::default());
+    assert!(driver.task().dead_end().is_some());
+}
+
+#[test]
+fn playing_on_keeps_the_win_and_its_attack() {
+    let mut driver = open(0);
+    DETOUR.into_iter().for_each(|key| driver.make(key));
+    let (progress, verdicts) = (driver.player.runner().progress().clone(), driver.conclusions.len());
+    driver.act(handle(driver.gestures()[0]));
+    assert!(driver.task().is_won() && driver.task().is_past_win());
+    assert_eq!((driver.player.settled_runner().progress(), driver.conclusions.len()), (&progress, verdicts));
+    driver.act(AttemptInput::Undo);
+    assert!(driver.task().is_won() && !driver.task().is_past_win());
 }
 
 #[test]

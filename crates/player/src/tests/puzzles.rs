@@ -39,6 +39,19 @@ fn a_hint_names_its_cost_before_it_is_given() {
 }
 
 #[test]
+fn stars_are_saved_with_the_winning_move_but_shown_after_it() {
+    let mut driver = open(load("charge-her-twice"));
+    PAR[..3].iter().for_each(|key| driver.make(key));
+    driver.send(AttemptInput::Move(PAR[3].to_owned())).unwrap();
+    assert_eq!(
+        (driver.player.runner().progress().stars, driver.player.settled_runner().progress().stars),
+        (0, 3)
+    );
+    driver.play_out().unwrap();
+    assert_eq!(driver.player.runner().progress().stars, 3);
+}
+
+#[test]
 fn watching_a_solution_earns_nothing_and_counts_as_a_hint() {
     let mut driver = open(load("charge-her-twice"));
     driver.send(AttemptInput::Replay(PAR.join("\n"))).unwrap();

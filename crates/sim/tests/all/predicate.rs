@@ -133,6 +133,43 @@ fn sequences_latch_and_nest() {
 }
 
 #[test]
+fn becomes_holds_for_one_event() {
+    let lit = rising_edges(r#"{"role": "lit"}"#);
+    assert_eq!(rising_edges(r#"{"becomes": {"role": "lit"}}"#), lit);
+    let stays_lit = r#"{"all": [{"role": "lit"}, {"not": {"becomes": {"role": "lit"}}}]}"#;
+    assert_eq!(rising_edges(stays_lit)[0], lit[0] + 1);
+    assert!(rising_edges(r#"{"becomes": {"after": "0s"}}"#).is_empty(), "it was never false");
+}
+
+#[test]
+fn checklist_keeps_completed_steps_and_waits_with_later_ones() {
+    let goal = goal(
+        r#"{"then": [
+            {"all": [{"role": "lit", "count": 0}]},
+            {"all": [{"role": "lit"}, {"role": "green"}]},
+            {"all": [{"role": "lit"}]}
+        ]}"#,
+    );
+    let (mut run, mut progress, counts) = (lamps(), Progress::new(&goal), ActionCounts::default());
+    for _ in 0..2 {
+        progress.observe(&goal, &Moment::new(run.world(), &counts));
+        run.step();
+    }
+    assert_eq!(goal.checklist(&Moment::new(run.world(), &counts), &progress), [true, true, false, false]);
+}
+
+#[test]
+fn tuned_follows_the_last_change() {
+    let (goal, run, mut counts) =
+        (goal(r#"{"tuned": {"knob": "size", "to": 2}}"#), lamps(), ActionCounts::default());
+    let is_met = [("size", "2"), ("other", "3"), ("size", "3")].map(|(knob, value)| {
+        counts.record(&faultline_sim::Action::Tune(knob.to_owned(), value.to_owned()));
+        goal.is_met(&Moment::new(run.world(), &counts), &Progress::new(&goal))
+    });
+    assert_eq!(is_met, [true, true, false]);
+}
+
+#[test]
 fn evaluation_describes_each_operand() {
     let goal = goal(
         r#"{"all": [
