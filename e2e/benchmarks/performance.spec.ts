@@ -259,5 +259,5 @@ test('response times in an open task, with the CPU throttled 4×', async ({ page
   const goal = (await player.fetchLesson('raft-elections')).steps[3].goals![0];
   for (let shown = 1; shown < goal.hints.length; shown++) await player.lessonButton('Hint').click();
   await time('the first hint', player.lessonButton('Hint'), '.hint-ring');
-  await time('a dead end', player.handle('Reboot S3'), '.dead-end');
+  await time('a later tap', player.handle('Reboot S3'), '.budget .spent');
 });

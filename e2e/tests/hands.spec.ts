@@ -55,12 +55,15 @@ test('a task is won with taps, and the attack replays against each repair', { ta
   expect(await player.status()).toMatchObject({ kind: 'repair', phase: 'told' });
 });
 
-test('a dead end is reported, and leads back', { tag: '@core' }, async ({ player }) => {
+test('a dead end is explained on request, and leads back', { tag: '@core' }, async ({ player }) => {
   await player.openLesson('idempotency-keys', '?step=4');
   const start = await player.digest();
   await tapAll(player, [player.handle('Reboot Bank')]);
   await expect(player.handle('Reboot Bank')).toHaveCount(0);
-  await player.lessonButton('Go back and try again').click();
+  await expect(player.lesson.locator('.dead-end')).toHaveCount(0);
+  await player.lessonButton('Hint').click();
+  await expect(player.lesson.locator('.dead-end')).toContainText('move 1 (Reboot Bank)');
+  await player.lessonButton('Undo back to there').click();
   await expect(player.handle('Reboot Bank')).toBeVisible();
   expect(await player.digest()).toBe(start);
 });

@@ -192,11 +192,17 @@ impl Playback {
     }
 
     /// Plays a task's move, which goes from the cursor of `timeline` to position `end`. `time_scale` multiplies its screen time.
-    pub(crate) fn play_move(&mut self, timeline: &Timeline, end: u32, time_scale: f64) {
+    ///
+    /// Returns the command for its first frame, so that the move is drawn together with the handles that follow from it.
+    pub(crate) fn play_move(&mut self, timeline: &Timeline, end: u32, time_scale: f64) -> Option<Command> {
         self.play_until(end);
         self.animation = Animation::default();
         self.pacing.time_scale = time_scale;
         self.pacing.limit_to(MAX_MOVE_MS, timeline, end);
+        match self.tick(0.0, timeline) {
+            Motion::Continue(command) => command,
+            Motion::Finish => None,
+        }
     }
 
     /// Waits at a position that needs no verdict.

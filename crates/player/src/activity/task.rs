@@ -369,10 +369,9 @@ impl TaskState {
         self.earn_goals(cx, &mut next, start);
         let end = next.cursor();
         next.seek(start);
-        if let Some(run) = &mut cx.run {
-            run.play_move(&next, end, if self.rules.flow.0 == 0 { MOVE_TIME_SCALE } else { 1.0 });
-        }
-        cx.commands.extend([Command::Load(Box::new(next)), Command::Play]);
+        let time_scale = if self.rules.flow.0 == 0 { MOVE_TIME_SCALE } else { 1.0 };
+        let first_frame = cx.run.as_mut().and_then(|run| run.play_move(&next, end, time_scale));
+        cx.commands.extend([Command::Load(Box::new(next)), Command::Play].into_iter().chain(first_frame));
         Ok(())
     }
 
