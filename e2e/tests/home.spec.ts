@@ -6,6 +6,7 @@ import { expect, test } from '../pages/fixtures';
 const stage = (page: Page) => page.getByRole('region', { name: 'Stage', exact: true });
 const server = (page: Page, name: RegExp) => stage(page).getByRole('button', { name });
 const cards = (page: Page) => page.locator('#lessons').getByRole('link');
+const results = (page: Page, kind: string) => page.getByRole('region', { name: kind, exact: true }).getByRole('link');
 const searchBox = (page: Page) => page.getByRole('searchbox');
 const summary = (page: Page) => page.locator('.search-summary').getByRole('status');
 
@@ -40,7 +41,7 @@ test('a path is found by search, and decides the next lesson @desktop @phone', a
   await page.getByRole('link', { name: 'Start: Idempotency keys' }).click();
   await player.ready();
   await player.skipToEnd();
-  await expect(page.locator('#go')).toHaveAttribute('href', 'lesson/load-balancing/');
+  await expect(player.nextLessonLink).toHaveAttribute('href', 'lesson/load-balancing/');
 
   await player.openHome();
   await expect(page.getByRole('link', { name: 'Continue: Load balancing' })).toBeInViewport();
@@ -82,26 +83,49 @@ test('search finds titles, terms and systems from the keyboard', { tag: '@core' 
   const count = await cards(page).count();
   await page.keyboard.press('/');
   await page.keyboard.type('PÁXOS');
-  await expect(cards(page)).toHaveText([/^Paxos/, /^Multi-Paxos/]);
-  await expect(summary(page)).toHaveText('2 lessons match “PÁXOS”');
+  await expect(results(page, 'Lessons')).toHaveText([/^Paxos/, /^Multi-Paxos/]);
+  await expect(results(page, 'Playgrounds').first()).toHaveAttribute('href', 'sandbox/paxos/');
+  await expect(summary(page)).toHaveText(`${await cards(page).count()} results for “PÁXOS”`);
   await searchBox(page).fill('memcached');
   await expect(cards(page).filter({ hasText: 'Caching' })).toContainText('memcached');
   await searchBox(page).fill('sequence numbers');
-  await expect(cards(page).first()).toHaveAttribute('href', 'lesson/message-loss/');
+  await expect(results(page, 'Lessons').first()).toHaveAttribute('href', 'lesson/message-loss/');
   await page.reload();
   await expect(searchBox(page)).toHaveValue('sequence numbers');
-  await expect(cards(page).first()).toContainText('sequence number');
+  await expect(results(page, 'Lessons').first()).toContainText('sequence number');
   await page.keyboard.press('Escape');
   await expect(cards(page)).toHaveCount(count);
   await expect(page).toHaveURL(baseURL!);
   await expect(player.outcome).toContainText('Crash the leader');
 });
 
+test('search downloads its index on demand, and finds a design problem @desktop @phone', async ({ page, player }) => {
+  let downloads = 0;
+  page.on('request', (request) => (downloads += Number(request.url().endsWith('/search.json'))));
+  await player.openHome();
+  expect(downloads).toBe(0);
+  await searchBox(page).pressSequentially('Flash sale');
+  await expect(results(page, 'Design problems')).toHaveText([/^A flash sale/]);
+  expect(downloads).toBe(1);
+  await page.keyboard.press('ArrowDown');
+  await page.keyboard.press('Enter');
+  await expect(page).toHaveURL(/design\/flash-sale\/$/);
+});
+
+test('search finds lessons without its index, and tries again', async ({ page, player }) => {
+  await page.route('**/search.json', (route) => route.fulfill({ body: 'damaged' }), { times: 1 });
+  await player.openHome('?q=paxos');
+  await expect(page.getByText('Only lessons were searched')).toBeVisible();
+  await expect(cards(page)).toHaveText([/^Paxos/, /^Multi-Paxos/]);
+  await searchBox(page).fill('figure 8');
+  await expect(results(page, 'Puzzles').first()).toHaveAttribute('href', 'puzzles/figure-8/');
+});
+
 test('a search with no results suggests others', async ({ page, player }) => {
   await player.openHome('?q=zzzz');
-  await expect(summary(page)).toHaveText('No lessons match “zzzz”');
+  await expect(summary(page)).toHaveText('No results for “zzzz”');
   await page.getByRole('button', { name: 'clocks', exact: true }).click();
-  await expect(cards(page).filter({ hasText: 'Lamport clocks' })).toBeVisible();
+  await expect(results(page, 'Lessons').filter({ hasText: 'Lamport clocks' })).toBeVisible();
   await expect(searchBox(page)).toBeFocused();
 });
 
@@ -109,6 +133,8 @@ test('search works in Spanish', async ({ page, player }) => {
   await player.openHome('?lang=es&q=RELOJES');
   await expect(page.locator('#lessons a[href="lesson/lamport-clocks/"]')).toBeVisible();
   await expect(page.locator('#lessons a[href="lesson/paxos/"]')).toBeHidden();
+  await searchBox(page).fill('latido');
+  await expect(results(page, 'Glosario').first()).toHaveAttribute('href', 'glossary/#heartbeat');
 });
 
 test('the glossary has an index, a filter and links to lessons', { tag: '@core' }, async ({ page }) => {

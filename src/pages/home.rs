@@ -7,7 +7,7 @@ mod progress_controls;
 mod resume;
 mod search;
 
-use faultline_course::{Chapter, LearningPath, LessonEntry, Query, SITE_LINKS, all_lessons, chapters};
+use faultline_course::{Chapter, LearningPath, Query, SITE_LINKS, all_lessons, chapters};
 use faultline_player::Progress;
 use hero::LiveDemo;
 use progress_controls::ProgressControls;
@@ -30,9 +30,10 @@ pub fn Home(
     Exchange::provide(&PageKind::Home);
     prerender::hand_over();
     let search = Search::from_url();
-    // A search covers the whole course.
-    let path = Memo::new(move |_| store.with(Progress::chosen_path).filter(|_| !search.is_active()));
+    let is_searching = Memo::new(move |_| search.is_active());
+    let path = Memo::new(move |_| store.with(Progress::chosen_path));
     let lessons = move || match path.get() {
+        _ if is_searching.get() => search.render_results(store),
         Some(path) => render_path(path, search.query, store),
         None => chapters().iter().map(|chapter| render_chapter(chapter, search.query, store)).collect_view(),
     };
@@ -148,15 +149,14 @@ fn render_path(path: &'static LearningPath, query: Memo<Query>, store: ProgressS
     }
 }
 
-/// Renders a chapter's lessons, hiding those that don't match the query.
+/// Renders a chapter's lessons.
 fn render_chapter(chapter: &'static Chapter, query: Memo<Query>, store: ProgressStore) -> View {
     let heading_id = format!("chapter-{}", chapter.number);
-    let is_shown = move |lesson: &LessonEntry| query.with(|query| query.matches(chapter, lesson));
     let tiles = chapter.lessons.iter().map(|lesson| {
-        view! { <li hidden=move || !is_shown(lesson)>{card::render(lesson, query, store)}</li> }
+        view! { <li>{card::render(lesson, query, store)}</li> }
     });
     view! {
-        <section class="chapter" aria-labelledby=heading_id.clone() hidden=move || !chapter.lessons.iter().any(is_shown)>
+        <section class="chapter" aria-labelledby=heading_id.clone()>
             <h2 id=heading_id.clone()><span>{chapter.number}</span>" "{translate(chapter.title)}</h2>
             <ul class="lesson-tiles" role="list">{tiles.collect_view()}</ul>
         </section>

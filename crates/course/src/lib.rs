@@ -35,7 +35,7 @@ pub use lesson::{
     QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings, Source,
     Stage, Statistic, Step, StepPane, Syllabus, TimerHandle, Trial, Variant, Verb, XAxis,
 };
-pub use outline::search::fold_letter;
+pub use outline::search::{Hit, IndexEntry, ResultGroup, ResultKind, fold_letter, index_file};
 pub use outline::{
     Chapter, LearningPath, LessonEntry, Query, SITE_LINKS, all_lessons, chapters, find_lesson, init_outline,
     learning_paths, parse_outline, picture_file,

@@ -13,6 +13,7 @@ mod lab;
 mod lesson_format;
 mod puzzles;
 mod sandboxes;
+mod search;
 mod starters;
 mod teach;
 mod tools;
@@ -115,6 +116,7 @@ pub fn pages() -> Result<Vec<Page>, CompileError> {
     let titles = outline_html(&outline.lines().map(without_hook).collect::<String>());
     pages.iter_mut().for_each(|page| page.html.push_str(&titles));
     let mut home = home::page(&lessons);
+    home.data.extend(search::files(&campaign, &incidents));
     home.html.push_str(&outline_html(&home::detailed_outline(&outline, &lessons, &translations)));
     pages.extend([home, glossary::page(&lessons), sandboxes::page(&lessons, &sandbox_lessons)]);
     pages.extend([puzzles::map(&campaign), teach::page(&lessons, &translated, &campaign)]);
@@ -329,6 +331,7 @@ mod tests {
     use std::sync::LazyLock;
 
     use faultline_course::authoring::Analyzer;
+    use faultline_course::{Hit, IndexEntry, Query, chapters, index_file};
     use faultline_homework::{Assignment, Item};
     use faultline_lab::exercise::builtin;
 
@@ -369,6 +372,40 @@ mod tests {
             let outline = page.html.split_once("<pre id=\"course\"").map_or("", |(_, outline)| outline);
             assert_eq!(outline.contains("sequence number"), page.path.is_empty(), "{}", page.path);
             assert_eq!(outline.contains("The thundering herd"), page.path.is_empty(), "{}", page.path);
+        }
+    }
+
+    fn search_index(language: &str) -> Vec<IndexEntry> {
+        let home = PAGES.iter().find(|page| page.path.is_empty()).unwrap();
+        let (_, json) = home.data.iter().find(|(name, _)| *name == index_file(language)).unwrap();
+        serde_json::from_slice(json).unwrap()
+    }
+
+    #[test]
+    fn every_search_result_leads_to_a_page() {
+        for IndexEntry { url, .. } in search_index("") {
+            let (path, anchor) = url.split_once('#').unwrap_or((&url, ""));
+            let page = PAGES.iter().find(|page| page.path == path).unwrap_or_else(|| panic!("{url}"));
+            assert!(anchor.is_empty() || page.html.contains(&format!("id=\"{}\"", escape(anchor))), "{url}");
+        }
+    }
+
+    #[test]
+    fn search_finds_every_kind_of_page() {
+        let cases = [
+            ("", "Flash sale", "design/flash-sale/"),
+            ("", "figure 8", "puzzles/figure-8/"),
+            ("", "frangipani playground", "sandbox/frangipani/"),
+            ("", "unique IDs", "lab/unique-ids/"),
+            ("", "facebook 2010", "incidents/facebook-2010/"),
+            ("", "goodput", "glossary/#goodput"),
+            ("es", "acuse de recibo", "glossary/#acknowledgment"),
+            ("es", "flash sale", "design/flash-sale/"),
+        ];
+        for (language, text, url) in cases {
+            let index = search_index(language);
+            let best = Query::new(text).search(chapters(), &index).first().map(|group| group.hits[0]);
+            assert!(matches!(best, Some(Hit::Entry(entry)) if entry.url == url), "{text}: {best:?}");
         }
     }
 

@@ -1,6 +1,6 @@
-//! A lesson's card on the home page.
+//! The cards of lessons and search results on the home page.
 
-use faultline_course::{LearningPath, LessonEntry, Query, find_lesson, picture_file};
+use faultline_course::{IndexEntry, LearningPath, LessonEntry, Query, find_lesson, picture_file};
 use faultline_model::{Body, Hue};
 use faultline_scene::{Face, art};
 
@@ -33,6 +33,18 @@ pub fn render(lesson: &'static LessonEntry, query: Memo<Query>, store: ProgressS
                 {is_untranslated.then(|| view! { " "<span>{tr!("In English")}</span> })}
                 {move || query.with(|query| query.matching_term(lesson)).map(|term| view! { " "<mark>{translate(term)}</mark> })}
             </span>
+        </a>
+    }
+}
+
+/// Renders a search result that isn't a lesson.
+pub fn render_entry(entry: &'static IndexEntry) -> View {
+    let language = entry.is_untranslated.then_some("en");
+    view! {
+        <a class="link-card result-card" href=entry.url.as_str()>
+            <b lang=language>{entry.title.as_str()}</b>" "
+            <span lang=language>{entry.description.as_str()}</span>
+            {entry.is_untranslated.then(|| view! { " "<small>{tr!("In English")}</small> })}
         </a>
     }
 }

@@ -1,11 +1,15 @@
-//! The search box and the summary of its results.
+//! The search box and its results.
 
-use faultline_course::{Chapter, Query, chapters};
+use faultline_course::{Hit, IndexEntry, Query, ResultGroup, chapters, index_file};
 use leptos::ev;
 use wasm_bindgen::JsValue;
 use web_sys::KeyboardEvent;
 
+use super::card;
+use crate::lesson::read_json;
+use crate::platform::language;
 use crate::platform::location::query_parameter;
+use crate::platform::progress::ProgressStore;
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
 
@@ -15,22 +19,58 @@ const BOX_SELECTOR: &str = "body > .home .search-box";
 /// Searches to offer when nothing matches.
 const SUGGESTIONS: [&str; 4] = [msg!("Raft"), msg!("clocks"), msg!("retries"), msg!("replication")];
 
-/// The state of the course search.
+/// The download of the search index. Lessons are found without it.
+#[derive(Clone, Copy)]
+enum Index {
+    NotRequested,
+    Loading,
+    Loaded(&'static [IndexEntry]),
+    Failed,
+}
+
+/// The state of the search.
 #[derive(Clone, Copy)]
 pub struct Search {
     text: RwSignal<String>,
     /// The parsed text.
     pub query: Memo<Query>,
+    index: RwSignal<Index>,
+    results: Memo<Vec<ResultGroup<'static>>>,
 }
 
 impl Search {
     /// Creates the search, starting with the text in the URL.
     pub fn from_url() -> Search {
         let text = RwSignal::new(query_parameter(PARAMETER).unwrap_or_default());
-        Search { text, query: Memo::new(move |_| text.with(|text| Query::new(text))) }
+        let query = Memo::new(move |_| text.with(|text| Query::new(text)));
+        let index = RwSignal::new(Index::NotRequested);
+        let results = Memo::new(move |_| {
+            let entries = if let Index::Loaded(entries) = index.get() { entries } else { &[] };
+            query.with(|query| if query.is_empty() { vec![] } else { query.search(chapters(), entries) })
+        });
+        let search = Search { text, query, index, results };
+        effect(move |_| {
+            if search.is_active() {
+                search.fetch_index();
+            }
+        });
+        search
     }
 
-    /// Returns `true` while the lessons are filtered. Reactive.
+    /// Downloads the index, unless that's under way or done.
+    fn fetch_index(self) {
+        if matches!(self.index.get_untracked(), Index::NotRequested | Index::Failed) {
+            self.index.set(Index::Loading);
+            leptos::task::spawn_local(async move {
+                let file = index_file(language::active().unwrap_or_default());
+                let entries = read_json::<Vec<IndexEntry>>(&file).await;
+                // Like the outline, the index lives as long as the page.
+                self.index.set(entries.map_or(Index::Failed, |entries| Index::Loaded(entries.leak())));
+            });
+        }
+    }
+
+    /// Returns `true` while results replace the course outline. Reactive.
     pub fn is_active(self) -> bool {
         !self.query.with(Query::is_empty)
     }
@@ -48,12 +88,17 @@ impl Search {
         self.text.set(text);
     }
 
-    /// Renders the search box. Anywhere on the page, `/` focuses it and Escape clears it.
+    /// Renders the search box. Anywhere on the page, `/` focuses it and Escape clears it. Enter and the down arrow
+    /// move from it to the first result.
     pub fn render_box(self) -> View {
         on_window(ev::keydown, move |event: KeyboardEvent| match event.key().as_str() {
             "/" if !event.ctrl_key() && !event.meta_key() && !is_box_focused() => {
                 event.prevent_default();
                 focus_on(BOX_SELECTOR);
+            }
+            "Enter" | "ArrowDown" if is_box_focused() && !event.is_composing() => {
+                event.prevent_default();
+                focus_on(".search-results a");
             }
             "Escape" if !self.text.with(String::is_empty) => self.set(String::new()),
             _ => {}
@@ -62,7 +107,8 @@ impl Search {
             <div class="site-search" role="search">
                 <input
                     class="search-box" type="search" autocomplete="off" spellcheck="false" aria-keyshortcuts="/"
-                    aria-label=tr!("Search lessons") placeholder=tr!("Search: Raft, CAP, Kafka, retries…")
+                    aria-label=tr!("Search Faultline") placeholder=tr!("Search: Raft, CAP, Kafka, retries…")
+                    on:focus=move |_| self.fetch_index()
                     prop:value=move || self.text.get() on:input=move |event| self.set(event_target_value(&event))
                 />
             </div>
@@ -71,7 +117,13 @@ impl Search {
 
     /// Renders the number of results, and suggestions if there are none.
     pub fn render_summary(self) -> View {
-        let count = Memo::new(move |_| self.query.with(count_matches));
+        // The number of results, once it's known.
+        let count = Memo::new(move |_| {
+            let is_known = self.is_active() && matches!(self.index.get(), Index::Loaded(_) | Index::Failed);
+            is_known.then(|| {
+                self.results.with(|groups| groups.iter().map(|group| group.hits.len()).sum::<usize>())
+            })
+        });
         let suggest = move |suggestion: &'static str| {
             let choose = move |_| {
                 self.set(translate(suggestion).to_owned());
@@ -83,7 +135,10 @@ impl Search {
             <div class="search-summary" class:active=move || self.is_active()>
                 <Show when=move || self.is_active()><h1 class="sr">{tr!("Search results")}</h1></Show>
                 <p role="status">{move || self.is_active().then(|| self.text.with(|text| describe(count.get(), text.trim())))}</p>
-                <Show when=move || count.get() == 0>
+                <Show when=move || self.is_active() && matches!(self.index.get(), Index::Failed)>
+                    <p class="search-help">{tr!("Only lessons were searched, because the rest could not be loaded.")}</p>
+                </Show>
+                <Show when=move || count.get() == Some(0)>
                     <p class="search-help">
                         {tr!("Try a topic, a term or the name of a real system:")}
                         {SUGGESTIONS.into_iter().map(suggest).collect_view()}
@@ -93,23 +148,35 @@ impl Search {
             </div>
         }
     }
+
+    /// Renders the results under a heading for each kind. Reactive.
+    pub fn render_results(self, store: ProgressStore) -> View {
+        let render_hit = |hit| match hit {
+            Hit::Lesson(lesson) => view! { <li>{card::render(lesson, self.query, store)}</li> },
+            Hit::Entry(entry) => view! { <li>{card::render_entry(entry)}</li> },
+        };
+        let render_group = |ResultGroup { kind, hits }| {
+            let heading = translate(kind.heading());
+            view! {
+                <section class="chapter search-results" aria-label=heading>
+                    <h2>{heading}</h2>
+                    <ol class="lesson-tiles" role="list">{hits.into_iter().map(render_hit).collect_view()}</ol>
+                </section>
+            }
+        };
+        self.results.get().into_iter().map(render_group).collect_view()
+    }
 }
 
 fn is_box_focused() -> bool {
     document().active_element().is_some_and(|element| element.matches(BOX_SELECTOR) == Ok(true))
 }
 
-/// Returns the number of lessons that match.
-fn count_matches(query: &Query) -> usize {
-    let count =
-        |chapter: &Chapter| chapter.lessons.iter().filter(|lesson| query.matches(chapter, lesson)).count();
-    chapters().iter().map(count).sum()
-}
-
-fn describe(count: usize, text: &str) -> String {
+fn describe(count: Option<usize>, text: &str) -> String {
     match count {
-        0 => tr!("No lessons match “{text}”"),
-        _ => trn!("{n} lesson matches “{text}”", "{n} lessons match “{text}”", count),
+        None => tr!("Searching…").to_owned(),
+        Some(0) => tr!("No results for “{text}”"),
+        Some(count) => trn!("{n} result for “{text}”", "{n} results for “{text}”", count),
     }
 }
 

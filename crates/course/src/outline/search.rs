@@ -1,10 +1,81 @@
-//! The course search: matches a query against a lesson's title, hook, chapter and search terms.
+//! The site's search, which ranks the lessons of the outline and the entries of an index of everything else.
 
-use faultline_i18n::translate;
+use faultline_i18n::{msg, translate};
+use serde::{Deserialize, Serialize};
 
 use super::{Chapter, LessonEntry};
 
-/// A search query. A lesson matches if every word of the query begins one of the lesson's words, in English or
+/// The kind of a search result. Equally relevant kinds are listed in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ResultKind {
+    Lesson,
+    Puzzle,
+    Playground,
+    DesignProblem,
+    LabExercise,
+    Incident,
+    Term,
+}
+
+impl ResultKind {
+    /// Returns the untranslated heading of the results of this kind.
+    pub fn heading(self) -> &'static str {
+        match self {
+            ResultKind::Lesson => msg!("Lessons"),
+            ResultKind::Puzzle => msg!("Puzzles"),
+            ResultKind::Playground => msg!("Playgrounds"),
+            ResultKind::DesignProblem => msg!("Design problems"),
+            ResultKind::LabExercise => msg!("Lab exercises"),
+            ResultKind::Incident => msg!("Incidents"),
+            ResultKind::Term => msg!("Glossary"),
+        }
+    }
+}
+
+/// A page or a glossary term in the search index of one language. Lessons are in the outline instead.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IndexEntry {
+    pub kind: ResultKind,
+    /// The URL, relative to the site root.
+    pub url: String,
+    pub title: String,
+    pub description: String,
+    /// Other words that find the entry, such as the title of its lesson.
+    pub keywords: String,
+    /// Whether the entry is in English although the index isn't.
+    pub is_untranslated: bool,
+}
+
+/// Returns the name of the file with the search index, which is in the site root. `language` is empty for English.
+pub fn index_file(language: &str) -> String {
+    if language.is_empty() { "search.json".to_owned() } else { format!("search.{language}.json") }
+}
+
+/// A result of a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hit<'a> {
+    Lesson(&'a LessonEntry),
+    Entry(&'a IndexEntry),
+}
+
+/// The results of one kind, best first.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ResultGroup<'a> {
+    pub kind: ResultKind,
+    pub hits: Vec<Hit<'a>>,
+}
+
+/// The part of a result that matches, from the most relevant to the least.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    WholeTitle,
+    Title,
+    Keywords,
+    Description,
+}
+
+/// A search query. A text matches if every word of the query begins one of the text's words, in English or
 /// in the active language. Case, accents, punctuation and plural endings are ignored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Query {
@@ -22,11 +93,46 @@ impl Query {
         self.stems.is_empty()
     }
 
-    /// Returns `true` if `lesson` matches.
-    pub fn matches(&self, chapter: &Chapter, lesson: &LessonEntry) -> bool {
-        let mut texts = vec![lesson.title, lesson.hook, lesson.slug, chapter.title];
-        texts.extend(lesson.search_terms());
-        self.is_found_in(&texts)
+    /// Returns the matching lessons and entries by kind, starting with the kind that has the best match.
+    pub fn search<'a>(&self, chapters: &[Chapter], index: &'a [IndexEntry]) -> Vec<ResultGroup<'a>> {
+        let mut ranked = vec![];
+        for chapter in chapters {
+            for lesson in chapter.lessons {
+                let keywords: Vec<&str> =
+                    [lesson.hook, lesson.slug].into_iter().chain(lesson.search_terms()).collect();
+                let rank = self.rank(lesson.title, &keywords, chapter.title);
+                ranked.extend(rank.map(|rank| (rank, ResultKind::Lesson, Hit::Lesson(lesson))));
+            }
+        }
+        for entry in index {
+            let rank = self.rank(&entry.title, &[&entry.keywords, entry.kind.heading()], &entry.description);
+            ranked.extend(rank.map(|rank| (rank, entry.kind, Hit::Entry(entry))));
+        }
+        // A whole title only leads its own kind, so that the term "quorum" doesn't push the lessons on it down.
+        ranked.sort_by_key(|&(rank, kind, _)| (rank.max(Rank::Title), kind, rank));
+        let mut groups: Vec<ResultGroup<'a>> = vec![];
+        for (_, kind, hit) in ranked {
+            match groups.iter_mut().find(|group| group.kind == kind) {
+                Some(group) => group.hits.push(hit),
+                None => groups.push(ResultGroup { kind, hits: vec![hit] }),
+            }
+        }
+        groups
+    }
+
+    fn rank(&self, title: &str, keywords: &[&str], description: &str) -> Option<Rank> {
+        let texts = [&[description, title], keywords].concat();
+        if !self.is_found_in(&texts) {
+            None
+        } else if *self == Query::new(translate(title)) {
+            Some(Rank::WholeTitle)
+        } else if self.is_found_in(&[title]) {
+            Some(Rank::Title)
+        } else if self.is_found_in(&texts[1..]) {
+            Some(Rank::Keywords)
+        } else {
+            Some(Rank::Description)
+        }
     }
 
     /// Returns the search term that explains a match, unless the title and hook already do.
@@ -86,13 +192,42 @@ mod tests {
         quorums 5 5 Quórums | Por qué R + W > N\n\
         streams 9 6 Kafka | Logs, offsets and exactly-once\n";
 
+    /// Returns the slugs of the matching lessons and the titles of the matching entries, in order.
+    fn search_with<'a>(text: &str, index: &'a [IndexEntry]) -> Vec<&'a str> {
+        let groups = Query::new(text).search(&parse_outline(OUTLINE), index);
+        let name = |hit: Hit<'a>| match hit {
+            Hit::Lesson(lesson) => lesson.slug,
+            Hit::Entry(entry) => entry.title.as_str(),
+        };
+        groups.into_iter().flat_map(|group| group.hits).map(name).collect()
+    }
+
     fn search(text: &str) -> Vec<&'static str> {
-        let (query, mut slugs) = (Query::new(text), vec![]);
-        for chapter in parse_outline(OUTLINE) {
-            let matches = chapter.lessons.iter().filter(|lesson| query.matches(&chapter, lesson));
-            slugs.extend(matches.map(|lesson| lesson.slug));
-        }
-        slugs
+        search_with(text, &[])
+    }
+
+    #[test]
+    fn ranks_titles_above_keywords_and_descriptions() {
+        let entry = |kind, title: &str, description: &str| IndexEntry {
+            kind,
+            url: String::new(),
+            title: title.to_owned(),
+            description: description.to_owned(),
+            keywords: String::new(),
+            is_untranslated: false,
+        };
+        let index = [
+            entry(ResultKind::Puzzle, "The fourth replica", "The quorums don't overlap."),
+            entry(ResultKind::Incident, "DNS is down", ""),
+            entry(ResultKind::Term, "sloppy quorum", ""),
+            entry(ResultKind::Term, "quorum", ""),
+        ];
+        assert_eq!(
+            search_with("quorum", &index),
+            ["quorums", "quorum", "sloppy quorum", "The fourth replica"]
+        );
+        assert_eq!(search_with("dns", &index), ["DNS is down", "backoff"]);
+        assert_eq!(search_with("quorum puzzle", &index), ["The fourth replica"]);
     }
 
     #[test]

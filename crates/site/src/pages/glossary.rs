@@ -49,12 +49,17 @@ fn body_html(text: &Messages, lessons: &[Lesson]) -> String {
     )
 }
 
+/// Returns the element ID of an English term's entry.
+pub(super) fn anchor(term: &str) -> String {
+    term.replace(' ', "-")
+}
+
 /// Renders an entry. A translated term keeps its English anchor, and is followed by the English term, which is
 /// the one that papers and documentation use.
 fn definition_html(text: &Messages, entry: &Entry, lessons: &[Lesson]) -> String {
     let (english, term, definition) =
         (escape(&entry.term), text.html(&entry.term), text.html(&entry.definition));
-    let id = english.replace(' ', "-");
+    let id = anchor(&english);
     let original =
         if term == english { String::new() } else { format!(" <small lang=\"en\">{english}</small>") };
     let link = lessons.iter().find(|lesson| lesson.slug == entry.lesson).map(|lesson| {
