@@ -45,7 +45,14 @@ pub fn all(lesson: &Lesson) -> Vec<LessonRun<'_>> {
     }
     for (index, question) in lesson.quiz.iter().enumerate() {
         let name = format!("quiz question {}", index + 1);
-        add_answer_runs(&name, None, &question.options, &Settings::default(), None, &mut runs);
+        add_answer_runs(
+            &name,
+            None,
+            &question.options,
+            &Settings::default(),
+            Some(&question.before),
+            &mut runs,
+        );
     }
     runs
 }

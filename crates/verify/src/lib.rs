@@ -8,6 +8,7 @@
 #![allow(missing_docs)]
 
 mod answers;
+mod assumptions;
 mod consequences;
 mod execution;
 mod first_moves;
@@ -72,6 +73,8 @@ pub enum LessonCheck {
     FirstMovesAreFair,
     /// Numeric options are in ascending order.
     NumbersAscend,
+    /// A quiz question states each setting from the lesson that would change its answer.
+    AssumptionsAreStated,
     /// The text contains no raw program values, such as field names or brackets.
     LanguageIsPlain,
     /// Each term in the summary appears in the visible text, and terms from later lessons link to their
@@ -103,6 +106,7 @@ impl LessonCheck {
         LessonCheck::VerdictsMatchFrames,
         LessonCheck::FirstMovesAreFair,
         LessonCheck::NumbersAscend,
+        LessonCheck::AssumptionsAreStated,
         LessonCheck::LanguageIsPlain,
         LessonCheck::TermsAreIntroduced,
         LessonCheck::SizesAreWithinLimits,
@@ -139,6 +143,7 @@ impl LessonCheck {
             LessonCheck::VerdictsMatchFrames => "verdicts and handles agree with the frame on screen",
             LessonCheck::FirstMovesAreFair => "the obvious first move doesn't just lose",
             LessonCheck::NumbersAscend => "numeric options ascend",
+            LessonCheck::AssumptionsAreStated => "quiz questions state their assumptions",
             LessonCheck::LanguageIsPlain => "text is free of code-like notation",
             LessonCheck::TermsAreIntroduced => "terms are used and defined",
             LessonCheck::SizesAreWithinLimits => "text is within length limits",
@@ -308,6 +313,7 @@ impl Task {
     /// Returns `false` if the task is slow and has no findings for `check`.
     fn is_needed_for(self, check: LessonCheck) -> bool {
         match check {
+            LessonCheck::AssumptionsAreStated => matches!(self, Task::Quiz(_)),
             LessonCheck::AnyPlayWorks => matches!(self, Task::RandomPlay(_)),
             LessonCheck::VerdictsMatchFrames => matches!(self, Task::ImpatientPlay(_)),
             LessonCheck::FirstMovesAreFair => matches!(self, Task::FirstMoves(_)),
@@ -442,7 +448,10 @@ impl Checker {
                 }
                 rehearsals.push(Rehearsal { stills: vec![], ..rehearsal.unwrap_or_default() });
             }
-            Some(Task::Quiz(question)) => staging::check_quiz_run(lesson, question, report),
+            Some(Task::Quiz(question)) => {
+                staging::check_quiz_run(lesson, question, report);
+                assumptions::check_question(lesson, question, report);
+            }
             Some(Task::Searches(step)) => interaction::check_step(lesson, step, report),
             Some(Task::RandomPlay(step)) => interaction::check_play(lesson, step, *play_percent, report),
             Some(Task::FirstMoves(step)) => first_moves::check(lesson, step, report),

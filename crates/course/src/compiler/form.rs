@@ -355,7 +355,15 @@ pub(super) struct QuizForm {
     pub question: SpannedText,
     /// The possible answers.
     pub options: Vec<ChoiceForm>,
-    /// A run whose last frame is shown with the question.
+    /// A script that sets up the opening scene. Each `belief` continues from it.
+    pub before: Option<SpannedText>,
+    /// The knobs that the answer depends on, each with the words of the question that state its setting.
+    #[serde(default)]
+    pub assumes: OrderedMap,
+    /// Whether to show the summary's code, if the right answer has no `belief`.
+    #[serde(default)]
+    pub code: bool,
+    /// A run whose last frame is shown, if the right answer has no `belief`.
     pub picture: Option<TrialForm>,
     /// The way to draw the picture and the run of the right answer, where it differs from the front matter.
     pub stage: Option<QuizStageForm>,

@@ -486,6 +486,9 @@ impl BlockContext<'_> {
             question: self.inlines(&form.question),
             options: self.choices(form.options),
             staging: (staging != Step::default()).then(|| Box::new(staging)),
+            before: form.before.map(|script| self.script(script)).unwrap_or_default(),
+            assumes: form.assumes.0,
+            shows_code: form.code,
             picture: form.picture.map(|trial| self.trial(trial)),
         }
     }

@@ -51,7 +51,16 @@ pub struct Question {
     /// set them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub staging: Option<Box<Step>>,
-    /// The run whose last frame is shown with the question.
+    /// The script that sets up the opening scene. The answers' runs continue from it.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub before: String,
+    /// The knobs that the answer depends on, each with the words of the English question that state its setting.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub assumes: Vec<(String, String)>,
+    /// Whether the summary's code is shown with a question that has no run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shows_code: bool,
+    /// The run whose last frame is shown with a question that has no other run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<Trial>,
 }
@@ -76,7 +85,7 @@ impl Lesson {
     pub fn with_quiz_run(&self, question: usize, index: usize) -> Option<Lesson> {
         let question = self.quiz.get(question)?;
         let Trial { settings, script } = question.proof()?.clone();
-        self.with_quiz_stage(question, Stage { settings, before: String::new(), script }, index)
+        self.with_quiz_stage(question, Stage { settings, before: question.before.clone(), script }, index)
     }
 
     /// Returns a copy of the lesson whose first step opens with a quiz question's picture, or `None` if it has none.

@@ -79,6 +79,9 @@ fn lesson() -> Lesson {
     let question = Question {
         staging: None,
         picture: None,
+        before: String::new(),
+        assumes: vec![],
+        shows_code: false,
         kind: QuestionKind::Prediction,
         question: text("And now?"),
         options: vec![choice("yes", true), choice("no", false)],

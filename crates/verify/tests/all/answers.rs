@@ -74,3 +74,18 @@ fn a_dial_without_a_goal_is_reported_as_not_checked() {
     (dial.goal, dial.no_solution_label) = (None, "Nothing helps".to_owned());
     assert!(unchecked(&check(lesson), "step 2").is_some_and(|detail| detail.contains("“Nothing helps”")));
 }
+
+#[test]
+fn a_question_must_state_a_repair_that_would_change_its_answer() {
+    let report = |lesson| Checker::new(lesson).only_check(LessonCheck::AssumptionsAreStated).finish();
+    let lesson = load("last-writer-wins");
+    assert!(report(lesson.clone()).passed());
+
+    let mut undeclared = lesson.clone();
+    undeclared.quiz[1].assumes.clear();
+    assert!(report(undeclared).failures().any(|it| it.detail.contains("`timestamp-source: hybrid`")));
+
+    let mut unstated = lesson;
+    unstated.quiz[1].question = vec![Inline::Text("For how long do Rome’s writes lose?".to_owned())];
+    assert!(report(unstated).failures().any(|it| it.detail.contains("doesn't state `timestamp-source`")));
+}
