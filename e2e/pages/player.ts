@@ -147,7 +147,7 @@ export class Player {
 
   /** Plays the follow-up runs that remain in a completed step, until the primary button leads on. */
   async playFollowUps() {
-    while (!/^(Next|Finish|Take the quiz|Now fix it)$/.test((await this.primaryButton.textContent())!)) {
+    while (!/^(Next|Finish|See the summary|Now fix it)$/.test((await this.primaryButton.textContent())!)) {
       await this.primaryButton.click();
       await this.finishRun();
     }
@@ -270,10 +270,12 @@ export class Player {
       if (await this.playStep(step)) await this.primaryButton.click();
       else await this.lessonButton('Skip').click();
     }
-    // The last step's main button leads to the quiz, and Skip leads past it.
-    await expect(this.lesson.locator('.summary')).toBeAttached();
-    if (await this.lesson.locator('.quiz').isVisible()) await this.lessonButton('Summary').click();
     await expect(this.lesson.getByText('Lesson complete', { exact: true })).toBeVisible();
+  }
+
+  /** The summary's link to the next lesson. */
+  get nextLessonLink(): Locator {
+    return this.lesson.locator('.summary-head').getByRole('link');
   }
 
   /** Returns the node with an ID such as "S2". Its accessible name also includes its role and state. */

@@ -88,7 +88,7 @@ test('a lesson can be edited, previewed, checked and restored after a reload', {
     await preview(page).locator('.lesson-step-title').press('Shift+ArrowRight');
   }
   await expect(preview(page).getByRole('heading', { level: 1 })).toHaveText(/^takeaway: (.+)$/m.exec(validSource)![1]);
-  await expect(preview(page).locator('#go')).toHaveText(/^Next: |^All lessons$/);
+  await expect(preview(page).locator('#go')).toHaveText('Take the quiz');
 });
 
 test('replacing a lesson prints only the new one', async ({ page }) => {

@@ -185,7 +185,7 @@ const focus = (page: Page) =>
     return { name, id: active.id, visible, onStage: active.closest('.picture') !== null };
   });
 
-const NEXT = /^(Next|Take the quiz|Now fix it)$/;
+const NEXT = /^(Next|See the summary|Now fix it)$/;
 
 /** Matches the name of a waiting message, but not that of the button that drops it. */
 const message = (from: string, to: string) => new RegExp(`^(?!Drop ).* from ${from} to ${to}`);
@@ -274,13 +274,9 @@ class KeyboardUser {
 
   async expectEnd() {
     expect((await this.player.status()).phase).toBe('end');
-    const heading = this.player.lesson.getByRole('heading', { level: 1 });
-    await expect(heading, 'the quiz comes before the summary').toHaveText(/^Question 1 /);
-    await expect(heading).toBeFocused();
-    await this.press('Shift+Tab');
-    await this.press('Enter');
     await expect(this.page.locator('.summary h1')).toBeFocused();
-    expect(await this.moveTo(/^Next: |^All lessons$/), 'the next lesson follows the heading').toBe(1);
+    expect(await this.moveTo(/^Take the quiz$/), 'the quiz follows the heading').toBe(1);
+    expect(await this.moveTo(/^Next: |^All lessons$/), 'the next lesson follows the quiz').toBe(1);
   }
 }
 

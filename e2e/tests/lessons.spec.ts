@@ -38,7 +38,7 @@ for (const slug of allLessons()) {
     await player.openLesson(slug);
     await player.playToEnd();
     expect(await player.status()).toMatchObject({ phase: 'end', completed: true });
-    await expect(player.primaryButton).toHaveText(/^Next: .|^All lessons$/);
+    await expect(player.nextLessonLink).toHaveText(/^Next: .|^All lessons$/);
   });
 }
 
@@ -167,14 +167,15 @@ test('the summary defines the terms, and its quiz keeps score', { tag: ['@core',
     await expect(player.lesson.locator('.lesson-said')).toContainText(plainText(option.feedback));
     await expect(player.lesson.getByRole('button', { name: /, yours, wrong$/ })).toHaveCount(index > 0 ? 0 : 1);
     if (index === 0) {
-      await player.lessonButton('Show the run').click();
       await expect(player.node('Bo')).toBeVisible();
       await expectAccessible(page, 'an answered question');
     }
     await player.primaryButton.click();
   }
   await expect(heading).toHaveText(`You got ${quiz.length - 1} of ${quiz.length} right`);
-  await player.primaryButton.click();
+  await expect(player.primaryButton).toHaveText(/^Next: /);
+  await player.lessonButton('Summary').click();
+  await expect(player.primaryButton).toHaveText(/^Next: /);
   await expect(heading).toHaveText(takeaway);
   await expect(heading).toBeFocused();
   await expect(tile).toContainText(`${quiz.length - 1} of ${quiz.length} right`);

@@ -41,6 +41,6 @@ for (const slug of ['message-loss', 'last-writer-wins']) {
       await player.skipToOutcome();
       await page.keyboard.press('Shift+ArrowRight');
     }
-    await expect(player.primaryButton).toHaveText(/^Next: .+~$/);
+    await expect(player.primaryButton).toHaveText('Take the quiz~');
   });
 }

@@ -85,7 +85,7 @@ test('a fault during a prediction is refused with a reason, however it is inject
   await expect(acceptor).toHaveAccessibleName(/crashed/);
 });
 
-test('a quiz plays its runs from the start, and a retry keeps the first score', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('a quiz plays each run after its answer, and a retry keeps the first score', { tag: ['@desktop', '@phone'] }, async ({ player }) => {
   const { quiz } = await player.fetchLesson('paxos');
   const [heading, tile] = [player.lesson.getByRole('heading', { level: 1 }), player.lesson.getByRole('button', { name: /^Check yourself/ })];
   await player.openLesson('paxos', '?step=end');
@@ -97,11 +97,7 @@ test('a quiz plays its runs from the start, and a retry keeps the first score', 
       await player.option(plainText(option.text)).click();
       if (!isRight) await expectAttached(player.option(plainText(option.text)), plainText(option.feedback));
       if (!isRight && index === 1) {
-        await player.lessonButton('Show the run').click();
-        await expect(player.outcome).toContainText('Ballots 1 and 2 come first');
-        await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
-        await player.finishRun();
-        await expect(player.outcome).toContainText('Proposer 1 proposes blue');
+        await expect(player.outcome).toContainText('Proposer 1 proposes blue', { timeout: 30_000 });
       }
       await player.primaryButton.click();
     }
@@ -111,4 +107,28 @@ test('a quiz plays its runs from the start, and a retry keeps the first score', 
   await player.openLesson('paxos', '?step=end');
   await expect(tile).toContainText('5 of 5 right, 0 at first');
   expect((await player.status()).score).toBe(0);
+});
+
+test('the last step leads through the rule to a quiz with pictures', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+  if (page.viewportSize()!.width < 700) await page.setViewportSize({ width: 390, height: 750 });
+  const expectInSight = (locator: Locator) => expect(locator).toBeInViewport({ ratio: 0.99 });
+  const { steps, quiz } = await player.fetchLesson('last-writer-wins');
+  await player.openLesson('last-writer-wins', `?step=${steps.length}`);
+  // A phone shows the playground's introduction first.
+  while ((await player.primaryButton.textContent()) !== 'See the summary') await player.primaryButton.click();
+  await player.primaryButton.click();
+  await expectInSight(player.lesson.locator('.recap-code'));
+  await expect(player.primaryButton).toHaveText('Take the quiz');
+
+  const figure = player.lesson.getByRole('figure');
+  const pictures = [player.node('Rome'), player.node('Rome'), player.node('Rome'), figure.locator('pre'), figure.locator('.scene')];
+  for (const [index, { options }] of quiz.entries()) {
+    await expectInSight(player.primaryButton);
+    await player.primaryButton.click();
+    for (const { text } of options) await expectInSight(player.option(plainText(text)));
+    await expectInSight(pictures[index]);
+    await player.option(plainText(options.find((option) => !option.right)!.text)).click();
+    await expectInSight(player.lesson.locator('.lesson-said'));
+    await expectInSight(player.lesson.getByRole('button', { name: /, right$/ }));
+  }
 });

@@ -1,6 +1,7 @@
 //! The summary page that closes a lesson, with links to its quiz, puzzles, experiments and sandbox.
 
 pub mod code;
+pub mod figure;
 mod quiz;
 mod tiles;
 
@@ -11,6 +12,7 @@ use faultline_chunk::chunk;
 use faultline_course::{DefinedTerm, Inline, LearningPath, Lesson, LessonPart, Source};
 use faultline_model::Hue;
 use faultline_player::rehearsal::closing_still;
+use faultline_player::runner::LessonRunner;
 use faultline_scene::{Face, Screen, Window, art};
 
 use super::player::LessonPlayer;
@@ -55,7 +57,7 @@ fn EndScreen(player: LessonPlayer) -> impl IntoView {
                 <div class="summary-art" aria-hidden="true" prop:innerHTML=drawing.clone()></div>
                 <p class="summary-done">{tr!("Lesson complete")}</p>
                 <h1 class="lesson-step-title" class:long={takeaway.len() > LONG_TAKEAWAY} tabindex="-1">{takeaway.clone()}</h1>
-                {next_link(player)}
+                {actions(player)}
             </div>
         }
     };
@@ -63,7 +65,7 @@ fn EndScreen(player: LessonPlayer) -> impl IntoView {
     view! {
         <div class="summary" hidden=quiz_open>
             {move || (!quiz_open.get()).then(&header)}
-            <div class="recaps">{picture(&lesson)}{panels(&lesson)}{super::map::view(player)}</div>
+            <div class="recaps">{rule(&lesson)}{picture(&lesson)}{panels(&lesson)}{super::map::view(player)}</div>
             {tiles::tiles(player)}
             <ReviewCard player/>
             {references(&lesson)}
@@ -81,21 +83,42 @@ fn main_drawing(lesson: &Lesson) -> String {
     art::svg(body, Face::Fine, hue.unwrap_or(Hue::Blue), DRAWING_SIZE)
 }
 
-/// Renders the main button, unless the page may not link elsewhere.
-fn next_link(player: LessonPlayer) -> View {
+/// Renders the main button, which leads to the quiz until that's finished, and then to the next lesson.
+fn actions(player: LessonPlayer) -> View {
+    let (first_score, _) = untrack(|| player.with(LessonRunner::quiz_scores));
+    let next = next_page(player);
+    if first_score.is_some() {
+        return next.map(|(href, label)| view! { <a id="go" class="go" href=href>{label}</a> }).into_view();
+    }
+    view! {
+        <div class="summary-actions">
+            <button type="button" id="go" class="go" on:click=move |_| player.quiz_open.set(true)>{tr!("Take the quiz")}</button>
+            {next.map(|(href, label)| view! { <a href=href>{label}</a> })}
+        </div>
+    }
+}
+
+/// Returns the URL and the label of the page after the lesson, unless this page may not link elsewhere.
+fn next_page(player: LessonPlayer) -> Option<(String, String)> {
     if use_restrictions().disables(Feature::Share) {
-        return ().into_view();
+        return None;
     }
     let (progress, lesson) = (ProgressStore::provide().latest(), player.lesson());
     let next = progress.lesson_after(&lesson.slug);
-    let (href, label) = match next {
+    Some(match next {
         Some(next) => (format!("lesson/{}/", next.slug), tr!("Next: {title}", title = translate(next.title))),
         None if progress.chosen_path().is_some_and(LearningPath::ends_with_design_problems) => {
             (LearningPath::FIRST_PROBLEM_URL.to_owned(), tr!("Next: {title}", title = tr!("Design problems")))
         }
         None => ("./".to_owned(), tr!("All lessons").to_owned()),
-    };
-    view! { <a id="go" class="go" href=href>{label}</a> }
+    })
+}
+
+/// Renders the lesson's rule as code. It comes first, because the quiz relies on it.
+fn rule(lesson: &Lesson) -> Option<View> {
+    let code = &lesson.recap.code;
+    (!code.is_empty())
+        .then(|| view! { <div class="recap recap-code"><h2>{tr!("In your code")}</h2>{code::highlighted(code)}</div> })
 }
 
 /// Renders the outcome that sums up the lesson, under the title of its step.
@@ -118,10 +141,8 @@ fn panels(lesson: &Lesson) -> Vec<View> {
     if !recap.omits.is_empty() {
         reading.push(view! { <p class="recap-omits">{recap.omits.clone()}</p> });
     }
-    let code = (!recap.code.is_empty()).then(|| code::highlighted(&recap.code));
     let sections = [
         (tr!("What it’s called"), recap.terms.iter().map(definition).collect()),
-        (tr!("In your code"), code.into_iter().collect()),
         (tr!("Where you’ll meet it"), paragraphs(&recap.systems)),
         (tr!("Read next"), reading),
     ];

@@ -106,8 +106,9 @@ pub fn label(action: PrimaryAction, runner: &LessonRunner) -> String {
         PrimaryAction::TryAnother => tr!("Try another answer"),
         PrimaryAction::Try => tr!("Your turn"),
         PrimaryAction::Reset => tr!("Reset"),
-        PrimaryAction::Next if runner.is_before_quiz() => tr!("Take the quiz"),
-        PrimaryAction::Next if runner.step_index() + 1 >= runner.lesson().steps.len() => tr!("Finish"),
+        PrimaryAction::Next if runner.step_index() + 1 >= runner.lesson().steps.len() => {
+            if runner.lesson().has_summary() { tr!("See the summary") } else { tr!("Finish") }
+        }
         PrimaryAction::Next if runner.lesson().steps[runner.step_index() + 1].repairs().is_some() => {
             tr!("Now fix it")
         }

@@ -253,10 +253,7 @@ impl LessonPlayer {
     /// Presses the main button.
     pub fn press_primary(self) {
         match untrack(|| self.primary_action()) {
-            Some(PrimaryAction::Next) => {
-                self.quiz_open.set(untrack(|| self.with(LessonRunner::is_before_quiz)));
-                self.next();
-            }
+            Some(PrimaryAction::Next) => self.next(),
             Some(PrimaryAction::TryAnother) => show_answers(),
             _ => self.send(Navigation::Primary),
         }

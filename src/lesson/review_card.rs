@@ -1,11 +1,12 @@
 //! Spaced review: a question that the learner missed in another lesson, to answer now or postpone.
 
-use faultline_course::Prediction;
-use faultline_course::find_lesson;
-use faultline_player::Review;
+use faultline_chunk::chunk;
+use faultline_course::{Block, Lesson, LessonPart, Prediction, find_lesson};
+use faultline_player::{Review, pictures};
 
 use super::card::Choices;
 use super::player::LessonPlayer;
+use super::prose::blocks;
 use crate::platform::progress::ProgressStore;
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
@@ -13,9 +14,31 @@ use crate::ui::*;
 #[derive(Clone)]
 enum State {
     Offered,
-    Asked(Prediction),
+    Asked(Asked),
     /// The question's lesson failed to load, for this reason.
     Failed(String),
+}
+
+/// A prediction, with the parts of its step that it refers to.
+#[derive(Clone)]
+struct Asked {
+    prose: Vec<Block>,
+    /// The opening scene, as SVG.
+    picture: Option<String>,
+    question: Prediction,
+}
+
+chunk! { panes: fn draw_opening(lesson: Lesson, step: usize) -> Option<String> { pictures::of_step(lesson, step).map(|frame| frame.to_svg()) } }
+
+/// Downloads a review's question. Returns `None` if the lesson no longer has it.
+async fn fetch(review: &Review) -> Result<Option<Asked>, String> {
+    let lesson = super::read("lesson", &review.lesson).await?;
+    let Some(question) = review.question(&lesson) else { return Ok(None) };
+    super::fetch_code(&lesson, LessonPart::Steps).await?;
+    let step = review.step as usize;
+    let prose = lesson.steps[step].prose.clone();
+    let picture = draw_opening(lesson, step).await.map_err(|error| error.to_string())?;
+    Ok(Some(Asked { prose, picture, question }))
 }
 
 /// The review question that is due in this lesson, if any.
@@ -72,9 +95,8 @@ pub fn review_card(store: ProgressStore, review: Review, host: ReviewHost) -> Vi
     let ask = move || {
         let review = review.get_value();
         leptos::task::spawn_local(async move {
-            match super::read("lesson", &review.lesson).await.map(|lesson| review.question(&lesson)) {
+            match fetch(&review).await {
                 Ok(Some(question)) => state.set(State::Asked(question)),
-                // The lesson no longer has this question.
                 Ok(None) => close(),
                 Err(reason) => state.set(State::Failed(reason)),
             }
@@ -113,7 +135,7 @@ pub fn review_card(store: ProgressStore, review: Review, host: ReviewHost) -> Vi
 
 /// Renders the question and, once it's answered, the feedback and a link to the step it came from.
 fn question_view(
-    question: Prediction,
+    Asked { prose, picture, question }: Asked,
     chosen: RwSignal<Option<usize>>,
     answer: impl Fn(usize, bool) + 'static,
     link: String,
@@ -123,6 +145,8 @@ fn question_view(
     let choose = Callback::new(move |index: usize| answer(index, options.read_value()[index].correct));
     let chosen = Memo::new(move |_| chosen.get());
     view! {
+        {picture.map(|svg| view! { <div class="again-picture" prop:innerHTML=svg></div> })}
+        <div class="lesson-prose">{blocks(&prose)}</div>
         <Choices id="again-question" question=question.question options=options.get_value() chosen choose/>
         {revisit}
     }

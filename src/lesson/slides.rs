@@ -33,7 +33,7 @@ chunk! { present: fn show_slides(player: LessonPlayer) -> LazyPane { Rc::new(mov
 /// Loads the pane and the protocols of all steps, so that no key press waits for the network.
 pub fn fetch(player: LessonPlayer) -> PaneFuture {
     Box::pin(async move {
-        fetch_code(&player.lesson(), LessonPart::Steps).await?;
+        fetch_code(&player.lesson(), LessonPart::All).await?;
         show_slides(player).await.map_err(|error| error.to_string())
     })
 }

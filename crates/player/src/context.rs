@@ -117,7 +117,7 @@ impl Context {
         let (is_scripted, is_answer) = match id {
             RunId::Main => (step.has_script(), step.has_prediction()),
             RunId::Dial(_) | RunId::Job(_) | RunId::FollowUp(_) => (true, true),
-            RunId::Demonstration | RunId::Quiz => (true, false),
+            RunId::Demonstration | RunId::QuizOpening | RunId::Quiz => (true, false),
             RunId::Preview | RunId::Attempt | RunId::Trial | RunId::Linked { .. } => (false, false),
         };
         playback.end = outcome.or(is_scripted.then(|| timeline.cursor()));

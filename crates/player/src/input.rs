@@ -66,7 +66,7 @@ pub enum QuestionInput {
     },
     /// Starts the quiz over, once every question has been answered.
     RetryQuiz,
-    /// Plays the run of the correct answer to a quiz question.
+    /// Shows a quiz question's opening scene or, once it's answered, plays its run.
     ShowQuizRun(usize),
     /// Brings back the step's own run after a trial or a quiz question's run.
     ShowOwnRun,

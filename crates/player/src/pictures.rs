@@ -1,11 +1,11 @@
-//! Small still pictures: on the card of a lesson, a puzzle or a playground, and above a quiz question.
+//! Small still pictures: on the card of a lesson, a puzzle or a playground, and beside a question.
 
 use std::sync::Arc;
 
 use faultline_course::Lesson;
 use faultline_scene::{Density, Frame, Item, Key, Screen};
 
-use crate::rehearsal::{Still, closing_still, rehearse};
+use crate::rehearsal::{Driver, Still, closing_still, rehearse};
 
 /// The screen that a picture is laid out for, before it's cropped.
 const SCREEN: Screen = Screen::new(480.0, 340.0, Density::Lesson);
@@ -15,7 +15,7 @@ const MARGIN_PX: f64 = 6.0;
 /// Draws the outcome that sums up a lesson, or else its opening. Returns `None` if neither can be played.
 pub fn of_lesson(lesson: Lesson) -> Option<Frame> {
     let lesson = Arc::new(lesson);
-    closing_still(&lesson).or_else(|| opening(&lesson)).map(draw)
+    closing_still(&lesson).or_else(|| opening(&lesson, 0)).map(draw)
 }
 
 /// Draws a protocol's playground after its first dare. Returns `None` if that can't be played.
@@ -29,16 +29,23 @@ pub fn of_playground(mut lesson: Lesson) -> Option<Frame> {
 
 /// Draws the starting position of a puzzle or an incident, which gives nothing away. Returns `None` if that can't be set up.
 pub fn of_puzzle(lesson: Lesson) -> Option<Frame> {
-    opening(&Arc::new(lesson)).map(draw)
+    of_step(lesson, 0)
+}
+
+/// Draws the opening scene of a step. Returns `None` if that can't be set up.
+pub fn of_step(lesson: Lesson, step: usize) -> Option<Frame> {
+    opening(&Arc::new(lesson), step).map(draw)
 }
 
 /// Draws the situation that a quiz question asks about. Returns `None` if it has none, or if that can't be played.
 pub fn of_question(lesson: &Lesson, question: usize) -> Option<Frame> {
-    opening(&Arc::new(lesson.with_quiz_picture(question)?)).map(draw)
+    of_step(lesson.with_quiz_run(question, 0).or_else(|| lesson.with_quiz_picture(question))?, 0)
 }
 
-fn opening(lesson: &Arc<Lesson>) -> Option<Still> {
-    rehearse(lesson, 0).ok()?.stills.into_iter().next()
+fn opening(lesson: &Arc<Lesson>, step: usize) -> Option<Still> {
+    let mut driver = Driver::new(lesson, step).ok()?;
+    driver.capture("start".to_owned(), false);
+    driver.rehearsal.stills.pop()
 }
 
 /// Draws the system alone, without handles or commentary.
@@ -100,7 +107,8 @@ mod tests {
     #[test]
     fn a_question_shows_the_end_of_its_own_script() {
         let mut lesson = load("raft-elections");
-        lesson.quiz[0].picture = None;
+        assert!(of_question(&lesson, 0).is_some(), "its run has an opening scene");
+        lesson.quiz[0].options.clear();
         assert_eq!(of_question(&lesson, 0), None);
         lesson.quiz[0].picture = Some(Trial { script: "crash S2".to_owned(), ..Trial::default() });
         assert!(of_question(&lesson, 0).unwrap().to_svg().contains("crashed"));

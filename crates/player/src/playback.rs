@@ -41,7 +41,9 @@ pub enum RunId {
     Demonstration,
     /// A run that tests an answer.
     Trial,
-    /// The run of a quiz question.
+    /// The opening scene of an unanswered quiz question.
+    QuizOpening,
+    /// The run of an answered quiz question.
     Quiz,
     /// A run from a link or a file. It `is_changed` if it departs from the step's own run.
     Linked { is_changed: bool },

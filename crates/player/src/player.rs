@@ -335,16 +335,16 @@ impl Player {
                 }
             }
             (QuestionInput::AnswerQuiz { question, option }, _) => {
-                question::answer_quiz(cx, question, option)
+                question::answer_quiz(cx, question, option)?
             }
             (QuestionInput::RetryQuiz, _) => cx.runner.retry_quiz(),
-            (QuestionInput::ShowQuizRun(question), _) => question::play_quiz_run(cx, question)?,
+            (QuestionInput::ShowQuizRun(question), _) => question::show_quiz_run(cx, question)?,
             (QuestionInput::ShowTrial(_), Some(RunId::Trial)) => {}
             (QuestionInput::ShowTrial(option), _) => self.trial = Trial::open(cx, option, timeline)?,
             (QuestionInput::ShowOwnRun, Some(RunId::Trial)) => {
                 self.trial.take().map_or(Ok(()), |it| it.close(cx))?
             }
-            (QuestionInput::ShowOwnRun, Some(RunId::Quiz)) => self.load_step()?,
+            (QuestionInput::ShowOwnRun, Some(RunId::QuizOpening | RunId::Quiz)) => self.load_step()?,
             (QuestionInput::ShowOwnRun, _) => {}
         }
         Ok(())

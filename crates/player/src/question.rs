@@ -9,7 +9,7 @@ use faultline_sim::Timeline;
 
 use crate::context::Context;
 use crate::playback::SavedRun;
-use crate::prepare::{TrialResult, prepare_step, run_trial};
+use crate::prepare::{PreparedRun, TrialResult, prepare_step, run_trial};
 use crate::runner::{Phase, Screen};
 use crate::script::{LEAD_IN_MS, next_follow_up};
 use crate::{Command, Feedback, Result, RunId};
@@ -80,7 +80,11 @@ impl<'a> Question<'a> {
         let Context { run, runner, is_demonstrating, .. } = self.cx;
         let run =
             run.as_ref().filter(|run| run.id != RunId::Linked { is_changed: true } && !is_demonstrating)?;
-        let phase = if runner.screen() == Screen::End { Phase::Done } else { runner.phase() };
+        let phase = match (run.id, runner.screen()) {
+            (RunId::QuizOpening, _) => Phase::Predict,
+            (_, Screen::End) => Phase::Done,
+            (_, Screen::Step(_)) => runner.phase(),
+        };
         let is_scripted = matches!(run.id, RunId::Dial(_) | RunId::Job(_) | RunId::FollowUp(_) | RunId::Quiz);
         let unfinished = tr!("This run has to play out as it is. You can change it once it’s over.");
         match phase {
@@ -140,19 +144,25 @@ pub(crate) fn return_to_own_run(cx: &mut Context) {
     }
 }
 
-pub(crate) fn answer_quiz(cx: &mut Context, question: usize, option: usize) {
-    if let Some(is_correct) = cx.runner.answer_quiz(question, option) {
-        let verdict = if is_correct { tr!("Right.") } else { tr!("Not right.") };
-        cx.show(Feedback::Announcement(verdict.to_owned()));
-    }
+/// Records and judges an answer, and plays the question's run.
+pub(crate) fn answer_quiz(cx: &mut Context, question: usize, option: usize) -> Result {
+    let Some(is_correct) = cx.runner.answer_quiz(question, option) else { return Ok(()) };
+    let verdict = if is_correct { tr!("Right.") } else { tr!("Not right.") };
+    cx.show(Feedback::Announcement(verdict.to_owned()));
+    show_quiz_run(cx, question)
 }
 
-pub(crate) fn play_quiz_run(cx: &mut Context, question: usize) -> Result {
+/// Puts a question's run on the stage, if it has one. Until the question is answered, the run ends at its opening scene.
+pub(crate) fn show_quiz_run(cx: &mut Context, question: usize) -> Result {
     let Some(lesson) = cx.runner.lesson().with_quiz_run(question, cx.step_index()) else { return Ok(()) };
     let run = prepare_step(&lesson, cx.step_index(), &Settings::default())?;
     cx.stage_lesson(Arc::new(lesson));
-    cx.load(RunId::Quiz, run).hold(LEAD_IN_MS);
-    cx.commands.push(Command::Play);
+    if cx.runner.quiz_answer(question).is_some() {
+        cx.load(RunId::Quiz, run).hold(LEAD_IN_MS);
+        cx.commands.push(Command::Play);
+    } else {
+        cx.load(RunId::QuizOpening, PreparedRun { outcome: None, ..run });
+    }
     Ok(())
 }
 

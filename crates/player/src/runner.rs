@@ -291,12 +291,6 @@ impl LessonRunner {
         answers.iter().copied().find(|answer| answer.question as usize == question)
     }
 
-    /// Returns `true` on the last step if the quiz has yet to be finished.
-    pub fn is_before_quiz(&self) -> bool {
-        self.screen == Screen::Step(self.lesson.steps.len().saturating_sub(1))
-            && self.progress.quiz.len() < self.lesson.quiz.len()
-    }
-
     /// Starts another try at the quiz, unless the first is incomplete. The first answers stay on record.
     pub fn retry_quiz(&mut self) {
         if self.progress.quiz.len() >= self.lesson.quiz.len() {

@@ -16,7 +16,8 @@ use crate::{Playback, RunId};
 /// Returns the staging at the cursor, without handles. `task` is the attempt on the stage, if there is one.
 pub(crate) fn of_run(cx: &Context, task: Option<&TaskState>, timeline: &Timeline) -> Staging {
     let (lesson, index, step) = (&cx.lesson, cx.step_index(), cx.step());
-    let phase = if cx.run_id() == Some(RunId::Quiz) { Phase::Done } else { cx.runner.phase() };
+    let is_quiz = matches!(cx.run_id(), Some(RunId::QuizOpening | RunId::Quiz));
+    let phase = if is_quiz { Phase::Done } else { cx.runner.phase() };
     let mut staging = of_step(lesson, index, phase <= Phase::Watch);
     if cx.is_demonstrating && step.order.is_some() {
         // Every client in the history takes part in the run behind it.
@@ -38,6 +39,9 @@ pub(crate) fn of_run(cx: &Context, task: Option<&TaskState>, timeline: &Timeline
     let is_secret = awaits_answer || run.id == RunId::Preview && step.repairs().is_none();
     let mut overlay = if run.id == RunId::Trial {
         Overlay::default()
+    } else if run.id == RunId::QuizOpening {
+        // Even a neutral banner could give the answer away.
+        Overlay { start: run.start_time, ..Overlay::default() }
     } else {
         annotate(step, run, timeline, is_at_end, is_secret)
     };

@@ -1,16 +1,19 @@
 //! The quiz, which asks one question at a time and ends with a score.
 
 use faultline_course::Question;
+use faultline_player::QuestionInput;
 use faultline_player::runner::LessonRunner;
-use faultline_player::{QuestionInput, pictures};
 
 use super::super::card::Choices;
 use super::super::player::LessonPlayer;
 use super::super::scroll::begin_reading;
-use crate::ui::widgets::{Icon, focus_on, reveal};
+use super::figure::Figures;
+use super::next_page;
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
 
-/// The quiz, starting at the first unanswered question.
+/// The quiz, starting at the first unanswered question. A question's run is on the stage, and one without a run has a
+/// figure in the stage's place.
 #[component]
 pub fn Quiz(player: LessonPlayer) -> impl IntoView {
     let lesson = player.lesson();
@@ -21,23 +24,15 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
     // The index of the question on screen, or `count` for the score.
     let current = RwSignal::new(first.unwrap_or(count));
     crate::platform::visit::keep("question", current);
-    // The stage is hidden unless it shows a run that belongs to the current question.
-    let has_run = RwSignal::new(false);
-    let show_run = Callback::new(move |question: usize| {
-        player.send(QuestionInput::ShowQuizRun(question));
-        has_run.set(true);
-    });
+    let has_run = move || player.lesson().quiz.get(current.get()).and_then(Question::proof).is_some();
     effect(move |_| {
-        current.track();
-        untrack(|| player.send(QuestionInput::ShowOwnRun));
-        has_run.set(false);
+        player.send(if has_run() {
+            QuestionInput::ShowQuizRun(current.get())
+        } else {
+            QuestionInput::ShowOwnRun
+        });
         begin_reading();
     });
-    let close = move || {
-        player.send(QuestionInput::ShowOwnRun);
-        player.quiz_open.set(false);
-        begin_reading();
-    };
     let marks = (0..count).map(|index| {
         view! {
             <i
@@ -46,77 +41,95 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
             ></i>
         }
     });
-    let body = move || {
-        let index = current.get();
-        let Some(question) = lesson.quiz.get(index) else {
-            let (first, latest) = untrack(|| player.with(LessonRunner::quiz_scores));
-            let score = latest.or(first).unwrap_or_default();
-            let at_first = latest.and(first).map(|first| {
-                view! { <p class="lesson-quiet">{tr!("On your first try, you got {first}.")}</p> }
-            });
-            let retry = move |_| {
-                current.set(0);
-                player.send(QuestionInput::RetryQuiz);
-            };
-            return view! {
-                <h1 class="lesson-step-title" tabindex="-1">{tr!("You got {score} of {count} right")}</h1>
-                {at_first}
-                <button type="button" id="go" class="go" on:click=move |_| close()>{tr!("See the summary")}</button>
-                <button type="button" class="btn" on:click=retry>{tr!("Try again")}</button>
-                <button type="button" class="btn quiet" on:click=move |_| current.set(0)>{tr!("Review your answers")}</button>
-            };
-        };
-        let picture = pictures::of_question(&lesson, index)
-            .map(|frame| view! { <div class="quiz-picture" prop:innerHTML=frame.to_svg()></div> });
-        let label = if index + 1 < count { tr!("Next question") } else { tr!("See your score") };
-        view! {
-            <h1 class="lesson-step-title" tabindex="-1">{tr!("Question {number} of {count}", number = index + 1)}</h1>
-            {picture}
-            {ask(player, index, question, show_run)}
-            <button
-                type="button" id="go" class="go" hidden=move || is_correct(index).is_none()
-                on:click=move |_| current.set(index + 1)
-            >
-                {label}
-            </button>
-        }
+    let title = move || {
+        let number = current.get() + 1;
+        (number <= count)
+            .then(|| view! { <h1 class="lesson-step-title" tabindex="-1">{tr!("Question {number} of {count}")}</h1> })
+    };
+    let figures = Figures::new(lesson.clone());
+    let figure = move || match current.get() {
+        _ if has_run() => None,
+        index if index < count => figures.of_question(index),
+        _ => figures.of_lesson(),
+    };
+    let body = move || match lesson.quiz.get(current.get()) {
+        Some(question) => ask(player, current, question),
+        None => untrack(|| score(player, current)),
     };
     view! {
-        <div class="quiz" class:has-run=has_run class:scored=move || current.get() == count>
-            <div class="quiz-head">
-                <button type="button" class="btn quiet" on:click=move |_| close()>{Icon::Back.view()}{tr!("Summary")}</button>
-                <div class="steps" aria-hidden="true">{marks.collect_view()}</div>
+        <div class="quiz" class:has-run=has_run class:answered=move || is_correct(current.get()).is_some()>
+            <div class="quiz-text">
+                <div class="quiz-head">
+                    <button type="button" class="btn quiet" on:click=move |_| close(player)>{Icon::Back.view()}{tr!("Summary")}</button>
+                    {title}
+                    <div class="steps" aria-hidden="true">{marks.collect_view()}</div>
+                </div>
+                {body}
             </div>
-            {body}
+            {figure}
         </div>
     }
 }
 
-/// Renders a question and, once it's answered, the feedback and a button that runs the correct answer.
-fn ask(player: LessonPlayer, index: usize, question: &Question, show_run: Callback<usize>) -> View {
+/// Returns to the summary.
+fn close(player: LessonPlayer) {
+    player.send(QuestionInput::ShowOwnRun);
+    player.quiz_open.set(false);
+    begin_reading();
+}
+
+/// Renders the current question and, once it's answered, the result. A phone shows one of the two at a time.
+fn ask(player: LessonPlayer, current: RwSignal<usize>, question: &Question) -> View {
+    let index = current.get_untracked();
     let chosen = Memo::new(move |_| {
         player.with(|runner| runner.quiz_answer(index)).map(|answer| answer.option as usize)
     });
-    let has_proof = question.proof().is_some();
-    let run = move |_| {
-        show_run.run(index);
-        // On a phone, the stage has just pushed the feedback out of view.
-        request_animation_frame(|| reveal(".quiz .go"));
-    };
-    let run_button = move || {
-        (has_proof && chosen.get().is_some()).then(|| {
-            view! { <button type="button" class="btn try" on:click=run>{Icon::Play.view()}{tr!("Show the run")}</button> }
-        })
-    };
+    let shows_result = RwSignal::new(chosen.get_untracked().is_some());
     let choose = Callback::new(move |option| {
         player.send(QuestionInput::AnswerQuiz { question: index, option });
-        request_animation_frame(|| {
-            focus_on("#go");
-            reveal(".quiz .lesson-said");
-        });
+        shows_result.set(true);
+        request_animation_frame(|| _ = focus_on("#go"));
     });
+    let is_last = index + 1 == player.lesson().quiz.len();
     view! {
-        <Choices id="quiz-question" question=question.question.clone() options=question.options.clone() chosen choose/>
-        {run_button}
+        <div class="quiz-body" class:result=shows_result>
+            <Choices id="quiz-question" question=question.question.clone() options=question.options.clone() chosen choose/>
+        </div>
+        <div class="quiz-foot" hidden=move || chosen.get().is_none()>
+            <button type="button" class="btn quiet quiz-flip" on:click=move |_| shows_result.update(|it| *it = !*it)>
+                {move || if shows_result.get() { tr!("See question") } else { tr!("See result") }}
+            </button>
+            <button type="button" id="go" class="go" on:click=move |_| current.set(index + 1)>
+                {if is_last { tr!("See your score") } else { tr!("Next question") }}
+            </button>
+        </div>
+    }
+}
+
+/// Renders the score, and the ways to go on.
+fn score(player: LessonPlayer, current: RwSignal<usize>) -> View {
+    let (first, latest) = player.with(LessonRunner::quiz_scores);
+    let (score, count) = (latest.or(first).unwrap_or_default(), player.lesson().quiz.len());
+    let at_first = latest
+        .and(first)
+        .map(|first| view! { <p class="lesson-quiet">{tr!("On your first try, you got {first}.")}</p> });
+    let retry = move |_| {
+        player.send(QuestionInput::RetryQuiz);
+        current.set(0);
+    };
+    let main_button = match next_page(player) {
+        Some((href, label)) => view! { <a id="go" class="go" href=href>{label}</a> },
+        None => {
+            view! { <button type="button" id="go" class="go" on:click=move |_| close(player)>{tr!("See the summary")}</button> }
+        }
+    };
+    view! {
+        <div class="quiz-body quiz-score">
+            <h1 class="lesson-step-title" tabindex="-1">{tr!("You got {score} of {count} right")}</h1>
+            {at_first}
+            <button type="button" class="btn" on:click=retry>{tr!("Try again")}</button>
+            <button type="button" class="btn" on:click=move |_| current.set(0)>{tr!("Review your answers")}</button>
+        </div>
+        <div class="quiz-foot">{main_button}</div>
     }
 }

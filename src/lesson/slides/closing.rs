@@ -3,6 +3,7 @@
 use faultline_course::{Lesson, Question, all_lessons, plain_text};
 use faultline_player::presenter::{Slide, Turn};
 
+use super::super::end::figure::Figures;
 use super::super::end::{code, definition};
 use super::super::experiment;
 use super::super::prose::{correction, line};
@@ -46,7 +47,12 @@ pub fn view(lecture: Lecture, lesson: &Lesson, slide: Slide) -> View {
         }
         Slide::Quiz(index) => (
             tr!("Question {number} of {count}", number = index + 1, count = lesson.quiz.len()),
-            quiz(lecture, &lesson.quiz[index], is_revealed),
+            view! {
+                <div class="quiz-slide">
+                    <div>{quiz(lecture, &lesson.quiz[index], is_revealed)}</div>
+                    {Figures::new(lecture.player.lesson()).of_question(index)}
+                </div>
+            },
         ),
         Slide::End => {
             let link = Memo::new(move |_| audience_link(current_lesson).replacen("step=end", "step=1", 1));

@@ -23,7 +23,7 @@ impl OrderingState {
     /// Returns `true` if the exercise replaces the stage. A demonstration first plays the run behind it.
     pub(crate) fn is_due(cx: &Context) -> bool {
         match &cx.run {
-            Some(run) if run.id == RunId::Quiz => false,
+            Some(run) if matches!(run.id, RunId::QuizOpening | RunId::Quiz) => false,
             Some(run) if cx.is_demonstrating => run.has_finished,
             _ => cx.runner.phase() > Phase::Watch,
         }

@@ -75,14 +75,21 @@ fn a_failed_option_keeps_its_feedback_while_another_is_tried() {
 }
 
 #[test]
-fn every_quiz_run_plays_from_its_start_to_its_end() {
+fn every_quiz_run_waits_at_its_opening_scene_and_plays_after_the_answer() {
     for lesson in COURSE.iter() {
         let mut driver = open(&lesson.slug, 0);
         driver.player.cx.runner.open_screen(Screen::End);
         for index in (0..lesson.quiz.len()).filter(|index| lesson.quiz[*index].proof().is_some()) {
             let name = format!("{}, question {}", lesson.slug, index + 1);
             driver.send(QuestionInput::ShowQuizRun(index)).unwrap();
-            assert_eq!((driver.timeline.cursor(), driver.is_playing), (0, true), "{name}");
+            let opening = driver.timeline.cursor();
+            assert!(!driver.is_playing && driver.player.question().refusal().is_some(), "{name}");
+            driver.is_playing = true;
+            driver.play_out().unwrap();
+            assert_eq!((driver.timeline.cursor(), driver.scene().banner), (opening, None), "{name}");
+
+            driver.send(QuestionInput::AnswerQuiz { question: index, option: 0 }).unwrap();
+            assert_eq!((driver.timeline.cursor(), driver.is_playing), (opening, true), "{name}");
             let (start, end) = (picture(&driver), driver.timeline.len());
             driver.play_out().unwrap();
             assert_eq!(driver.timeline.cursor(), end, "{name}");
@@ -95,7 +102,7 @@ fn every_quiz_run_plays_from_its_start_to_its_end() {
 fn a_quiz_run_looks_the_same_whichever_step_came_before_it() {
     let outcome = |step| {
         let mut driver = open("paxos", step);
-        driver.act(QuestionInput::ShowQuizRun(1));
+        driver.act(QuestionInput::AnswerQuiz { question: 1, option: 0 });
         let outcome = picture(&driver);
         driver.send(QuestionInput::ShowOwnRun).unwrap();
         assert!(
@@ -111,6 +118,6 @@ fn a_quiz_run_looks_the_same_whichever_step_came_before_it() {
 #[test]
 fn paxos_quiz_run_shows_the_vote_that_its_feedback_describes() {
     let mut driver = open("paxos", 0);
-    driver.act(QuestionInput::ShowQuizRun(1));
+    driver.act(QuestionInput::AnswerQuiz { question: 1, option: 0 });
     run_script(&mut driver.timeline, "expect a3.accepted = blue").unwrap();
 }
