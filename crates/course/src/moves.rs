@@ -139,10 +139,19 @@ impl Rules {
         Some(limit.saturating_sub(spent.faults[fault as usize]))
     }
 
+    fn is_hidden(&self, cast: &Cast, node: NodeId) -> bool {
+        self.hidden.iter().any(|key| crate::Casting::selects(key, cast.name(node), cast.role(node)))
+    }
+
     fn visible_nodes(&self, cast: &Cast) -> Vec<NodeId> {
-        let is_hidden =
-            |id| self.hidden.iter().any(|key| crate::Casting::selects(key, cast.name(id), cast.role(id)));
-        cast.iter().map(|(id, _)| id).filter(|&id| !is_hidden(id) && !cast.has_left(id)).collect()
+        cast.iter().map(|(id, _)| id).filter(|&id| !self.is_hidden(cast, id) && !cast.has_left(id)).collect()
+    }
+
+    /// Returns `true` if a message waits for a tap. One that isn't drawn can't.
+    fn should_wait(&self, cast: &Cast, message: &PendingMessage) -> bool {
+        is_listed(&self.waits, message.kind)
+            && !self.is_hidden(cast, message.from)
+            && !self.is_hidden(cast, message.to)
     }
 
     fn is_target(&self, cast: &Cast, node: NodeId) -> bool {
@@ -399,7 +408,8 @@ impl Rules {
             let moving = messages(board.world())
                 .into_iter()
                 .filter(|it| !it.is_caught && !is_listed(&self.stalls, it.kind));
-            let (waiting, others): (Vec<_>, Vec<_>) = moving.partition(|it| is_listed(&self.waits, it.kind));
+            let (waiting, others): (Vec<_>, Vec<_>) =
+                moving.partition(|it| self.should_wait(board.world().cast(), it));
             actions.extend(waiting.iter().map(|message| Action::Catch(message.id)));
             if self.flow == Duration::ZERO {
                 board.world().collect_enabled(&mut enabled);

@@ -185,6 +185,44 @@ fn a_repair_must_have_the_outcome_that_it_declares() {
     assert!(report.failures().any(|finding| finding.check == LessonCheck::FixesHold), "{report}");
 }
 
+/// Returns the reason why a step fails a check, or nothing if it passes.
+fn reason(lesson: &Lesson, step: usize, check: LessonCheck) -> String {
+    let report = Checker::new(lesson.clone()).only_step(step).only_check(check).finish();
+    report.failures().map(|finding| finding.detail.as_str()).collect()
+}
+
+#[test]
+fn a_handle_needs_its_subject_on_the_stage() {
+    let mut lesson = load("bitcoin");
+    lesson.steps[2].task.as_mut().unwrap().hidden.clear();
+    assert!(reason(&lesson, 2, LessonCheck::VerdictsMatchFrames).contains("contradicts the picture"));
+}
+
+/// Returns a lesson whose second step is lost without a word by tapping its bubble first.
+fn lesson_with_a_trap() -> Lesson {
+    let mut lesson = load("partial-failure");
+    let step = &mut lesson.steps[1];
+    step.goals[0].mistakes.clear();
+    step.task.as_mut().unwrap().requests.iter_mut().for_each(|it| (it.times, it.when) = (1, None));
+    lesson
+}
+
+#[test]
+fn a_prominent_move_must_not_lose_without_feedback() {
+    assert!(reason(&lesson_with_a_trap(), 1, LessonCheck::FirstMovesAreFair).contains("`send` loses"));
+}
+
+#[test]
+fn a_known_failure_is_a_warning_until_it_is_fixed() {
+    let report = |lesson| {
+        let checker = Checker::new(lesson).only_step(1).only_check(LessonCheck::FirstMovesAreFair);
+        checker.with_known_failures("partial-failure first-moves-are-fair step 2".to_owned()).finish()
+    };
+    let known = report(lesson_with_a_trap());
+    assert!(known.passed() && known.to_string().contains("warning: known failure"), "{known}");
+    assert!(!report(load("partial-failure")).passed());
+}
+
 /// Returns the first goal.
 fn goal(lesson: &mut Lesson) -> &mut faultline_course::Goal {
     lesson.steps.iter_mut().flat_map(|step| &mut step.goals).next().expect("a goal")
