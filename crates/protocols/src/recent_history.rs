@@ -6,7 +6,7 @@ use faultline_model::prelude::*;
 /// The number of operations that a verdict examines. Verdicts run on every event, so they can't scan them all.
 const WINDOW: usize = 100;
 /// A stale result stays in the verdict until this many further operations have started.
-const STALE_RESULT_LIFETIME: usize = 3;
+pub(crate) const STALE_RESULT_LIFETIME: usize = 3;
 
 /// Returns the latest successful operations with their results, newest first.
 pub(crate) fn successes<'a, P: Protocol<Ret = Response<Version>>>(

@@ -438,13 +438,11 @@ pub(crate) fn judge<P: QuorumProtocol<Ghost = RegisterChecker>>(
             (true, 1) => w,
             (true, _) => r.max(w),
         };
-        let count = cast
-            .iter()
-            .filter(|&(to, _)| roles.contains(&cast.role(to)) && conditions.are_connected(id, to))
-            .count();
+        let servers = || cast.iter().filter(|&(to, _)| roles.contains(&cast.role(to)));
+        let count = servers().filter(|&(to, _)| conditions.are_connected(id, to)).count();
         if count < needed {
-            let text =
-                tr!("{client} has no quorum: {count} of {needed} replicas in reach", client = cast.name(id));
+            let (client, total) = (cast.name(id), servers().count());
+            let text = tr!("{client} can reach {count} of {total} replicas, but needs {needed}");
             return Some(SystemVerdict::new(Tone::Bad, text, &[id]));
         }
     }

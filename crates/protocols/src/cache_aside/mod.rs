@@ -298,6 +298,7 @@ impl ProtocolDisplay for CacheAside {
             Observable::new("cache.value", cache.value.as_deref().unwrap_or("empty")),
             Observable::new("cache.rejected", display.rejected),
             Observable::new("cache.late-set", u8::from(display.is_late)),
+            Observable::new("cache.stale", u8::from(cache.value.is_some() && cache.value != database.value)),
             Observable::new("cache.leases", u8::from(global.params.leases)),
             Observable::new("database.value", database.value.as_deref().unwrap_or("empty")),
         ]

@@ -5,12 +5,13 @@ use faultline_model::prelude::*;
 use super::chunk::{INITIAL_VERSION, describe};
 use super::master::ServerStatus;
 use super::properties::{
-    check_reads, chunkservers, is_up_to_date, live_replica_counts, master, region_state,
+    check_latest_reads, check_reads, chunkservers, is_up_to_date, live_replica_counts, master, region_state,
 };
 use super::{
     Block, CHUNKSERVER, Chunkserver, Client, Gfs, Handle, Knobs, MASTER, Master, Msg, Replica, WriteId,
     figures,
 };
+use crate::recent_history::{STALE_RESULT_LIFETIME, stale_earlier};
 use crate::register::last_result_cell;
 
 /// The most cards in a row. A chunkserver with more replicas than this shows only their number.
@@ -93,13 +94,16 @@ impl ProtocolDisplay for Gfs {
                 &[],
             ));
         }
-        if !global.is_safe() {
-            let nodes = check_reads(global).err()?.nodes;
+        if let Err(stale) = check_latest_reads(global, STALE_RESULT_LIFETIME) {
             return Some(SystemVerdict::new(
                 Tone::Bad,
                 tr!("A read returned old data from a stale replica"),
-                &nodes,
+                &stale.nodes,
             ));
+        }
+        let has_read_stale = check_reads(global).is_err();
+        if !has_read_stale && !global.is_safe() {
+            return None;
         }
         let goal = global.params.goal(chunkservers(global).count());
         let (tone, text, nodes) = match counts.iter().filter(|(_, count)| *count < goal).count() {
@@ -108,6 +112,7 @@ impl ProtocolDisplay for Gfs {
                 tr!("No master: clients have only the locations they cached").to_owned(),
                 vec![MASTER],
             ),
+            0 if has_read_stale => return Some(stale_earlier()),
             0 => (Tone::Good, tr!("Every chunk has all its replicas").to_owned(), vec![]),
             short => (
                 Tone::Warn,

@@ -154,12 +154,17 @@ fn check_listed_replicas(global: &Global<'_>) -> Verdict {
 }
 
 pub(super) fn check_reads(global: &Global<'_>) -> Verdict {
+    check_latest_reads(global, usize::MAX)
+}
+
+/// Checks that no read among the last `count` operations missed an acknowledged write.
+pub(super) fn check_latest_reads(global: &Global<'_>, count: usize) -> Verdict {
     let mut completed: Vec<_> =
         global.history.iter().filter_map(|record| Some((record.returned_event?, outcome(record)?))).collect();
     sort_by_key(&mut completed, |&(event, _)| event);
     let mut completed = completed.into_iter().peekable();
     let mut newest = SortedMap::<(Handle, u8), &Mutation>::new();
-    for record in global.history.iter() {
+    for record in global.history.iter().skip(global.history.len().saturating_sub(count)) {
         while let Some((_, earlier)) = completed.next_if(|&(event, _)| event < record.invoked_event) {
             for mutation in &earlier.written {
                 let entry = newest.entry((mutation.chunk, mutation.block)).or_insert(mutation);

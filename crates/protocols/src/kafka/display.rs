@@ -6,9 +6,9 @@ use faultline_model::{Table, TableRow};
 use super::consumer::Cursor;
 use super::consumer::Stage;
 use super::producer::VALUES;
-use super::properties::{brokers, controller, leader, lost_record, sink};
+use super::properties::{brokers, controller, lost_record, sink};
 use super::sink::Output;
-use super::verdict::{self, repeated_outputs};
+use super::verdict::{self, acting_leader, repeated_outputs};
 use super::{ACKNOWLEDGED, Broker, CONSUMER, CommitMode, Consumer, IGNORE, Kafka, Knobs, Msg, partitions};
 
 /// The most cards in a row on a node.
@@ -123,7 +123,7 @@ impl ProtocolDisplay for Kafka {
         let log = |broker: &Broker| {
             list(tail(&broker.replicas[0].log).iter().map(|entry| &entry.record.value).collect())
         };
-        let (leader, outputs) = (leader(global, 0), &sink(global).outputs);
+        let (leader, outputs) = (acting_leader(global, 0), &sink(global).outputs);
         let last_read = global.cast.of_role(CONSUMER).find_map(|id| global.display(id).recent.last());
         let offset = consumer_offset(global);
         let mut observables = vec![

@@ -4,7 +4,7 @@ use faultline_model::prelude::*;
 
 use super::properties::{Global, controller, leader, sink};
 use super::sink::Output;
-use super::{BROKER, CONSUMER, CommitMode, Kafka, PRODUCER, Partition, SINK, partitions};
+use super::{BROKER, Broker, CONSUMER, CommitMode, Kafka, PRODUCER, Partition, SINK, partitions};
 
 /// The number of later acknowledgments after which an anomaly is no longer reported.
 const RECENT: u64 = 5;
@@ -39,6 +39,11 @@ pub(super) fn judge(global: &Global<'_>, conditions: &dyn Conditions) -> SystemV
     SystemVerdict::new(tone, text, &[])
 }
 
+/// Returns a partition's leader, but only once it has heard of its election, which is when it gets its crown.
+pub(super) fn acting_leader<'a>(global: &Global<'a>, partition: Partition) -> Option<&'a Broker> {
+    leader(global, partition).filter(|broker| broker.leads(partition))
+}
+
 /// Returns a broker that a clean election would pass over, because it isn't in sync with some partition.
 fn lagging_broker(global: &Global<'_>) -> Option<NodeId> {
     let states = &controller(global).metadata.partitions;
@@ -63,7 +68,7 @@ fn anomalies(global: &Global<'_>) -> Vec<Anomaly> {
         });
     };
     for partition in partitions(global.params) {
-        let Some(leader) = leader(global, partition) else { continue };
+        let Some(leader) = acting_leader(global, partition) else { continue };
         let outputs = sink(global).outputs.iter().filter(|output| output.partition == partition);
         let processed: SortedSet<u64> = outputs.map(|output| output.offset).collect();
         let (position, mut stored) = (consumed(global, partition), SortedSet::new());
@@ -107,7 +112,9 @@ fn obstacle(global: &Global<'_>, conditions: &dyn Conditions) -> Option<&'static
     }
     let needed = global.cast.of_role(BROKER).take(global.params.min_insync as usize).count();
     for partition in partitions(global.params) {
-        if leader(global, partition).is_none_or(|leader| !conditions.are_connected(producer, leader.id)) {
+        if acting_leader(global, partition)
+            .is_none_or(|leader| !conditions.are_connected(producer, leader.id))
+        {
             return Some(tr!("No leader can be reached, so new records wait"));
         }
         let isr = &controller(global).metadata.partition(partition).isr;

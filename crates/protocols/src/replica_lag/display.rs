@@ -8,13 +8,25 @@ use super::server::Role;
 use super::{Client, Entry, Global, Knobs, Msg, Op, ReplicaLag, Server, Write};
 use crate::recent_history;
 
-impl ProtocolDisplay for ReplicaLag {
-    type DisplayState = ();
+#[derive(Clone, Debug, Default)]
+pub struct DisplayState {
+    /// The value that a client read last.
+    last_read: Option<Symbol>,
+}
 
-    fn summary(&self, _: &Knobs, _: &Cast, _: &()) -> NodeSummary {
+impl ProtocolDisplay for ReplicaLag {
+    type DisplayState = DisplayState;
+
+    fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
+        if let Some((Op::Read(..), Response::Done(version))) = step.completed().next() {
+            display.last_read = Some(version.value.clone());
+        }
+    }
+
+    fn summary(&self, _: &Knobs, _: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             ReplicaLag::Server(server) => server.summary(),
-            ReplicaLag::Client(client) => client.summary(),
+            ReplicaLag::Client(client) => client.summary(display),
         }
     }
 
@@ -50,12 +62,20 @@ impl ProtocolDisplay for ReplicaLag {
         (kind == FigureKind::Table).then(|| Figure::Table(log_table(global)))
     }
 
-    /// Publishes the number of lost writes, and the latency in milliseconds of the latest completed read and write.
+    /// Publishes the number of lost writes, the latency in milliseconds of the latest completed write, the number of
+    /// writes that the primary has yet to confirm, and the value that the first client read last.
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let writes = global.history.iter().filter(|record| matches!(record.op, Op::Write(..)));
         let mut latencies =
             writes.filter_map(|record| Some(record.returned.as_ref()?.1.0 - record.invoked.0));
+        let last_read = global.displays().find_map(|display| display.last_read.as_deref());
+        let unconfirmed = match primary(global).map(|(_, server)| &server.role) {
+            Some(Role::Primary(primary)) => primary.pending.len(),
+            _ => 0,
+        };
         vec![
+            Observable::new("read.value", last_read.unwrap_or("none")),
+            Observable::new("writes.unconfirmed", unconfirmed),
             Observable::new(
                 "writes.lost",
                 primary(global).map_or(0, |(_, server)| lost_writes(global, server)),
@@ -77,15 +97,15 @@ fn health(global: &Global<'_>, conditions: &dyn Conditions) -> SystemVerdict {
     let needed = (global.params.synchronous as usize).min(global.cast.of_role("replica").count() - 1);
     let is_cut_off = |client| conditions.is_running(client) && !conditions.are_connected(client, id);
     let server = global.name(id);
-    if lost > 0 {
+    if others().filter(|&(other, _)| conditions.are_connected(id, other)).count() < needed {
+        SystemVerdict::new(Tone::Bad, tr!("{server} can’t reach enough replicas to confirm a write"), &[id])
+    } else if global.cast.of_role("client").any(is_cut_off) {
+        SystemVerdict::new(Tone::Warn, tr!("{server} is the primary, but a client can’t reach it"), &[id])
+    } else if lost > 0 {
         let text = trn!("The failover lost {n} saved write", "The failover lost {n} saved writes", lost);
         SystemVerdict::new(Tone::Bad, text, &[id])
     } else if let Some((rival, _)) = others().find(|(_, other)| other.is_primary()) {
         SystemVerdict::new(Tone::Warn, tr!("Split brain: both servers act as the primary"), &[id, rival])
-    } else if others().filter(|&(other, _)| conditions.are_connected(id, other)).count() < needed {
-        SystemVerdict::new(Tone::Bad, tr!("{server} can’t reach enough replicas to confirm a write"), &[id])
-    } else if global.cast.of_role("client").any(is_cut_off) {
-        SystemVerdict::new(Tone::Warn, tr!("{server} is the primary, but a client can’t reach it"), &[id])
     } else if let Some((slowest, state)) =
         others().min_by_key(|(_, other)| other.len()).filter(|(_, it)| it.len() < primary.len())
     {
@@ -130,9 +150,14 @@ impl Server {
 }
 
 impl Client {
-    fn summary(&self) -> NodeSummary {
+    fn summary(&self, display: &DisplayState) -> NodeSummary {
+        let last_read = display.last_read.as_ref().map(|value| Cell::row(msg!("read"), [Card::value(value)]));
         let result = self.last_result.as_ref().map(|result| Cell::row("result", [Card::value(result)]));
-        self.calls.summary().cells(result).cell_if(self.seen.index > 0, "token", self.seen.index)
+        self.calls
+            .summary()
+            .cells(result)
+            .cell_if(self.seen.index > 0, "token", self.seen.index)
+            .cells(last_read)
     }
 }
 

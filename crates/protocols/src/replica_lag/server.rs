@@ -57,7 +57,7 @@ pub struct Primary {
     /// The log length of each replica that is known to be on this timeline.
     acked: SortedMap<NodeId, u64>,
     /// Indexes of the writes whose clients are waiting for an acknowledgment.
-    pending: SortedSet<u64>,
+    pub(super) pending: SortedSet<u64>,
 }
 
 /// The volatile state of a replica.

@@ -68,6 +68,14 @@ fn health(global: &GlobalState<'_, TwoSites>, conditions: &dyn Conditions) -> Sy
         let text = tr!("{site} has stopped, so its clients get no answer", site = global.name(id));
         return SystemVerdict::new(Tone::Bad, text, &[id]);
     }
+    let all_sites: Vec<NodeId> = sites().collect();
+    for (client, &site) in global.cast.of_role("client").zip(all_sites.iter().cycle()) {
+        if conditions.is_running(client) && !conditions.are_connected(client, site) {
+            let text =
+                tr!("{client} can’t reach {site}", client = global.name(client), site = global.name(site));
+            return SystemVerdict::new(Tone::Warn, text, &[client]);
+        }
+    }
     let cut_off: Vec<NodeId> =
         sites().filter(|&a| sites().any(|b| a != b && !conditions.are_connected(a, b))).collect();
     let policy = |id| if global.cast.rank(id) == 0 { knobs.first_site } else { knobs.other_sites };

@@ -73,6 +73,18 @@ fn a_long_queue_counts_only_requests_past_their_deadline_as_expired() {
 }
 
 #[test]
+fn a_paused_server_accounts_for_the_requests_that_overflow_its_queue() {
+    let load = "set users.rate = 100\nset web.queue = {limit: 10, overflow: drop}\n";
+    let paused = format!("{SERVER}{load}pause web\nrun 3005ms\n");
+    let verdict = faultline_sim::system_verdict(run::<Service>(&paused).world());
+    assert_eq!(verdict.text, "On resuming, it drops all but 10 of these");
+    let view = run::<Service>(&format!("{paused}resume web\nrun 1ms")).world().view();
+    let dropped =
+        view.nodes.iter().flat_map(|node| &node.cells).find(|cell| cell.label == "dropped").unwrap();
+    assert_eq!(dropped.text, "289", "of 300, one is being served and ten are queued");
+}
+
+#[test]
 fn a_queued_retry_keeps_its_color() {
     let setup = "set users.calls = [{to: web, timeout: 1s, retries: 1}]\nset web.queue.order = newest\n";
     let queue = |script: &str| {

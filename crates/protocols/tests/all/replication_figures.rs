@@ -70,3 +70,12 @@ fn replies_to_a_query_do_not_count_toward_the_update_that_follows() {
     };
     assert_eq!(sets[0].label, "0 of 2 replies");
 }
+
+#[test]
+fn a_later_write_leaves_the_last_read_on_display() {
+    let text = "protocol replica-lag\ninvoke C1 write x=red\nrun 1s\ninvoke C1 read x at S1\nrun 1s\n\
+        invoke C1 write x=blue\nrun 1s";
+    let view = run::<ReplicaLag>(text).world().view();
+    let read = view.nodes.iter().flat_map(|node| &node.cells).find(|cell| cell.label == "read").unwrap();
+    assert_eq!(read.drawing.cards()[0].text, "red");
+}

@@ -62,12 +62,24 @@ fn replica_lag_survives_a_failover_after_becoming_synchronous() {
 }
 
 #[test]
+fn replica_lag_reports_a_new_fault_ahead_of_an_old_loss() {
+    assert_verdicts::<replica_lag::ReplicaLag>(&[
+        (
+            "invoke C1 write x=red; run 30ms; crash S1; invoke C1 promote S2; run 3s",
+            Bad,
+            "The failover lost 1 saved write",
+        ),
+        ("cut C1<->S2", Warn, "S2 is the primary, but a client can’t reach it"),
+    ]);
+}
+
+#[test]
 fn lowering_a_quorum_finishes_a_blocked_write() {
     assert_verdicts::<quorum_register::QuorumRegister>(&[
         (
             "tune w to 3; crash S3; invoke C1 write x=red; run 50ms",
             Bad,
-            "C1 has no quorum: 2 of 3 replicas in reach",
+            "C1 can reach 2 of 3 replicas, but needs 3",
         ),
         (
             "tune w to 2; run 300ms; expect write.result = ok",
@@ -86,7 +98,7 @@ fn lowering_a_quorum_finishes_a_blocked_write() {
 fn abd_needs_a_majority() {
     assert_verdicts::<abd_register::AbdRegister>(&[
         ("crash S1", Good, "The replicas behave like a single copy"),
-        ("crash S2", Bad, "W1 has no quorum: 1 of 2 replicas in reach"),
+        ("crash S2", Bad, "W1 can reach 1 of 3 replicas, but needs 2"),
     ]);
 }
 
@@ -124,6 +136,11 @@ fn a_site_that_stops_waiting_stores_its_pending_write() {
             "Available, but answers may be stale",
         ),
     ]);
+}
+
+#[test]
+fn two_sites_report_a_client_that_is_cut_off() {
+    assert_verdicts::<two_sites::TwoSites>(&[("cut C2<->S2", Warn, "C2 can’t reach S2")]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use faultline_model::Tone::{self, Bad, Good, Neutral, Warn};
 use faultline_model::{Figure, FigureKind, ProtocolDisplay};
 use faultline_protocols::{
-    bittorrent, chord, consistent_hashing, dynamo_versions, frangipani, gfs, mapreduce, nakamoto,
+    bittorrent, chord, consistent_hashing, dynamo_versions, frangipani, gfs, kafka, mapreduce, nakamoto,
     optimistic_concurrency, oral_messages, pbft, remote_procedure_call, sagas, spark, two_phase_commit,
 };
 use faultline_sim::system_verdict;
@@ -82,6 +82,20 @@ fn both_chains_stay_in_view_after_a_double_spend() {
         assert!(figure.lanes.iter().all(|lane| !lane.bars.is_empty()), "an empty lane after:\n{sequel}");
         assert_eq!(system_verdict(timeline.world()).tone, tone, "after:\n{sequel}");
     }
+}
+
+#[test]
+fn kafka_names_a_leader_only_once_it_has_its_crown() {
+    run::<kafka::Kafka>(
+        "protocol kafka\nset partitions = 1\nrun 1s\ncrash B1\nrun until leader.name = B2\nexpect B2.role = leader",
+    );
+}
+
+#[test]
+fn a_stale_read_in_gfs_yields_to_newer_news() {
+    let stale_read = "set missing-replicas = 0\ninvoke C2 read 1\nat 1s crash S2\ninvoke C1 write 1=red\nrun 15s\n\
+        restart S2\ninvoke C2 read 1\nrun 100ms";
+    assert_tones::<gfs::Gfs>(&[(stale_read, Bad), (&"invoke C1 read 1\nrun 1s\n".repeat(3), Warn)]);
 }
 
 #[test]

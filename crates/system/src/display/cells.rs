@@ -161,7 +161,12 @@ impl Subject<'_> {
         let tally = history.tally;
         let failed = (tally.failed > 0).then(|| Cell::new(msg!("failed"), tally.failed));
         let Kind::Clients(clients) = &self.component.kind else {
-            return [Cell::new(msg!("asked"), tally.requests)].into_iter().chain(failed).collect();
+            let dropped = (history.dropped > 0).then(|| Cell::new(msg!("dropped"), history.dropped));
+            return [Cell::new(msg!("asked"), tally.requests)]
+                .into_iter()
+                .chain(failed)
+                .chain(dropped)
+                .collect();
         };
         let mut cells =
             vec![Cell::new(msg!("requests"), tally.requests), Cell::new(msg!("answered"), tally.succeeded)];

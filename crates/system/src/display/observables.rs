@@ -108,6 +108,7 @@ fn main_path(client: Hop<'_, '_>, list: &mut List<'_>) {
     let hedged_wait = client.node.oldest_request(true).map_or(0, |start| state.now.since(start).0);
     for (name, value) in [
         ("clients.goodput", traffic.timely),
+        ("clients.new-request-rate", traffic.requests),
         ("clients.call-rate", traffic.requests + traffic.retries),
         ("clients.late-streak", history.late_streak),
         ("clients.recent-failures", recent.filter(|success| !success).count() as u64),

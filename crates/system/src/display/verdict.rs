@@ -16,7 +16,14 @@ pub(super) fn of_first_client(state: &State<'_>, conditions: &dyn Conditions) ->
     let queued = |&node: &NodeId| conditions.backlog(node) + (state.node)(node).0.gauges.queued as usize;
     let is_all_late = client.history.late_streak > 0 && timely == 0;
     let wait = client.longest_wait();
-    Some(if !backends.iter().any(|&node| conditions.are_connected(id, node)) {
+    // A paused server's requests pile up outside its queue, whose limit applies only once it resumes.
+    let limit =
+        client.target.server.as_ref().and_then(|server| server.queue.limit).map(|limit| limit.0 as usize);
+    let overflows =
+        |&limit: &usize| backends.iter().any(|node| conditions.backlog(*node) > 0 && queued(node) > limit);
+    Some(if let Some(limit) = limit.filter(overflows) {
+        SystemVerdict::new(Tone::Warn, tr!("On resuming, it drops all but {limit} of these"), &backends)
+    } else if !backends.iter().any(|&node| conditions.are_connected(id, node)) {
         SystemVerdict::new(Tone::Warn, tr!("No requests are being served"), &backends)
     } else if client.route.is_breaker_open(client.policy) {
         SystemVerdict::new(Tone::Warn, tr!("The breaker is open, so requests fail at once"), &[id])

@@ -87,6 +87,8 @@ pub struct History {
     pub blocking: Periods,
     /// The periods in which this node was failing.
     pub outages: Periods,
+    /// The number of requests that were dropped without a reply, because the queue was full.
+    pub dropped: u64,
     pub hedges: u64,
     /// The number of hedged requests that were answered before their originals.
     pub hedges_won: u64,

@@ -56,6 +56,7 @@ impl Workers {
                 Overflow::Reject => env.reject(task.reply_to(), Cause::QueueFull),
                 Overflow::Drop => {
                     env.cx.because(message::DROP);
+                    env.record(|history, _| history.dropped += 1);
                     env.count(Counter::Rejected);
                 }
             };
