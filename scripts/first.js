@@ -45,7 +45,7 @@
       button.setAttribute('aria-pressed', 'true');
       for (const answer of prerendered.querySelectorAll('.answer')) answer.disabled = true;
     }
-    prerendered.querySelector('.lesson-foot').innerHTML = '<p class="go soft skip starting" role="status">Starting…</p>';
+    prerendered.querySelector('.lesson-foot').innerHTML = '<p class="go soft starting" role="status">Starting…</p>';
   });
   // A script failed to load or threw. This also covers network failures that keep failure.js from loading.
   addEventListener('error', ({ target }) => {

@@ -12,6 +12,7 @@ mod assigned;
 mod card;
 mod chart;
 mod custom_pane;
+mod deck;
 mod end;
 mod experiment;
 mod footer;
@@ -39,7 +40,7 @@ pub use custom_pane::{CustomLessonPane, LessonSource};
 use faultline_catalog as catalog;
 use faultline_course::{Lesson, LessonPart, find_lesson};
 use faultline_player::Navigation;
-use faultline_player::runner::{LessonRunner, Phase, Screen};
+use faultline_player::runner::{LessonRunner, Screen};
 pub use incidents::IncidentPane;
 pub use place::Place;
 pub use player::LessonPlayer;
@@ -49,6 +50,7 @@ use serde::de::DeserializeOwned;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
+use self::deck::Pager;
 use crate::platform::language;
 use crate::platform::location::collection;
 use crate::platform::progress::ProgressStore;
@@ -290,37 +292,25 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
     let slug = Memo::new(move |_| player.with(|runner| runner.lesson().slug.clone()));
     let (is_puzzle, is_outage) = (player.lesson().puzzle.is_some(), player.lesson().is_outage());
     let is_end = Memo::new(move |_| screen.get() == Screen::End);
-    let phase =
-        move || if screen.get() == Screen::End { "end" } else { player.with(LessonRunner::phase).as_str() };
-    let has_chart =
-        move || player.with(|runner| runner.current_step().is_some_and(|step| step.chart.is_some()));
-    let more = move || match player.with(LessonRunner::phase) {
-        Phase::Predict | Phase::Adjust => tr!("See all options"),
-        Phase::Solve | Phase::Watch | Phase::Done => tr!("Keep reading"),
+    let pager = Pager::provide(player);
+    let text = view! {
+        {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
+        {move || match screen.get() {
+            Screen::Step(0) if is_puzzle => lazy(tr!("The puzzle"), move || puzzle::show_task(player)),
+            Screen::End if is_puzzle => lazy(tr!("The end"), move || puzzle::show_result(player)),
+            Screen::End if is_outage => lazy(tr!("The end"), move || postmortem::show(player)),
+            Screen::Step(step) => {
+                slug.track();
+                view! { <step::StepScreen player step/> }
+            }
+            Screen::End => lazy_from(tr!("The end"), move || end::fetch(player)),
+        }}
+        {experiment::view(player)}
+        {below.map(|render| render())}
+        <StorageProblem/>
     };
-    view! {
-        <section class="lesson" aria-label=tr!("Lesson") data-phase=phase data-chart=has_chart>
-            <div class="lesson-page">
-                {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
-                {move || match screen.get() {
-                    Screen::Step(0) if is_puzzle => lazy(tr!("The puzzle"), move || puzzle::show_task(player)),
-                    Screen::End if is_puzzle => lazy(tr!("The end"), move || puzzle::show_result(player)),
-                    Screen::End if is_outage => lazy(tr!("The end"), move || postmortem::show(player)),
-                    Screen::Step(step) => {
-                        slug.track();
-                        view! { <step::StepScreen player step/> }
-                    }
-                    Screen::End => lazy_from(tr!("The end"), move || end::fetch(player)),
-                }}
-                {experiment::view(player)}
-                {below.map(|render| render())}
-                <StorageProblem/>
-            </div>
-            {move || (!is_end.get()).then(|| view! { <footer::Footer player/> })}
-            // Shown by the style sheet while the text overflows, and handled by scripts/more.js.
-            <div class="lesson-more" aria-hidden="true"><span>{more}</span></div>
-        </section>
-    }
+    let footer = move || (!is_end.get()).then(|| view! { <footer::Footer player pager/> });
+    pager.pane(tr!("Lesson"), text, footer.into_view())
 }
 
 /// Returns a notice if the player has a lesson of the course that isn't available in the interface's language.

@@ -15,9 +15,7 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use gloo_timers::future::TimeoutFuture;
-use leptos::ev::{KeyboardEvent, MouseEvent};
-use wasm_bindgen::JsCast;
-use web_sys::Element;
+use leptos::ev::KeyboardEvent;
 
 use crate::platform::exchange::{Exchange, ExchangeStatusBar};
 use crate::platform::page_url::PageUrl;
@@ -153,13 +151,7 @@ pub fn Player(
                     // The visible heading is in the left pane, which may be hidden on small screens.
                     <h1 class="sr pane-heading">{move || heading.with(|heading| heading.title.clone())}</h1>
                 </Show>
-                <div
-                    class="pane pane-lesson"
-                    on:click:capture=|event: MouseEvent| keep_control_in_place(&event, ".answer")
-                    on:input:capture=|event: web_sys::Event| keep_control_in_place(&event, ".dials")
-                >
-                    {left()}
-                </div>
+                <div class="pane pane-lesson">{left()}</div>
                 <div class="pane pane-stage">
                     {above_stage.map(|render| render())}
                     <StageOrHistory/>
@@ -176,25 +168,6 @@ pub fn Player(
             <LiveRegion/>
         </div>
     }
-}
-
-/// Keeps an answer, move or slider under the finger. On short phones, the transport and the chart take their room
-/// from the top of the text once a run starts.
-fn keep_control_in_place(event: &web_sys::Event, selector: &str) {
-    let target = event.target().map(JsCast::unchecked_into::<Element>);
-    let control = target.and_then(|target| target.closest(selector).ok()?);
-    let Some(page) = control.and_then(|control| control.closest(".lesson-page").ok()?) else { return };
-    // Moves are replaced after a tap, so the title is measured instead.
-    let Some(title) = page.first_element_child() else { return };
-    let unscrolled_top =
-        move |page: &Element| title.get_bounding_client_rect().top() + f64::from(page.scroll_top());
-    let top = unscrolled_top(&page);
-    request_animation_frame(move || {
-        let shift = unscrolled_top(&page) - top;
-        if shift > 0.0 {
-            page.set_scroll_top(page.scroll_top() + shift.round() as i32);
-        }
-    });
 }
 
 /// The tabs that select the visible pane on small screens.

@@ -5,6 +5,7 @@ use faultline_player::AttemptInput;
 use faultline_player::activity::TaskState;
 use faultline_player::runner::{LessonRunner, Screen};
 
+use super::deck::Pager;
 use super::footer::Footer;
 use super::language_notice;
 use super::player::LessonPlayer;
@@ -26,7 +27,6 @@ pub fn AssignedPane(
 ) -> impl IntoView {
     // Having solved the puzzle in the campaign doesn't count here, nor the other way around.
     let player = LessonPlayer::resume(ProgressStore::provide_separate(None), lesson, None);
-    let phase = Memo::new(move |_| player.with(LessonRunner::phase));
     let winning_length = Memo::new(move |_| player.read(|it| Some(it.task()?.win()?.length)));
     effect(move |_| {
         if winning_length.get().is_some() {
@@ -42,16 +42,13 @@ pub fn AssignedPane(
             on_leave();
         }
     });
-    view! {
-        <section class="lesson" aria-label=tr!("Lesson") data-phase=move || phase.get().as_str()>
-            <div class="lesson-page">
-                {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
-                {notice}
-                {puzzle_task(player)}
-            </div>
-            <Footer player/>
-        </section>
-    }
+    let pager = Pager::provide(player);
+    let text = view! {
+        {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
+        {notice}
+        {puzzle_task(player)}
+    };
+    pager.pane(tr!("Lesson"), text, view! { <Footer player pager/> })
 }
 
 /// Shows the task in the only step of `lesson`, and plays a student's attempt at it.

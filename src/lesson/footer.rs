@@ -1,9 +1,11 @@
 //! The footer of a step: the main button, and the aids for reaching a goal.
 
 use faultline_player::activity::TaskState;
+use faultline_player::deck::CardKind;
 use faultline_player::runner::{LessonRunner, Phase};
 use faultline_player::{AttemptInput, DialInput, Input, Player, PrimaryAction};
 
+use super::deck::Pager;
 use super::player::LessonPlayer;
 use crate::session::{Feature, use_restrictions};
 use crate::ui::widgets::{Icon, hand_off_focus};
@@ -12,8 +14,24 @@ use crate::ui::*;
 const CONFETTI_PIECES: u32 = 24;
 
 #[component]
-pub fn Footer(player: LessonPlayer) -> impl IntoView {
-    let action = Memo::new(move |_| player.primary_action());
+pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
+    let action = Memo::new(move |_| match player.primary_action() {
+        _ if pager.intro_action().is_some() => None,
+        Some(PrimaryAction::TryAnother) if pager.shows(CardKind::Choices) => None,
+        action => action,
+    });
+    let text = Memo::new(move |_| match action.get() {
+        Some(action) => Some(player.with(|runner| label(action, runner))),
+        None => pager.intro_action().map(str::to_owned),
+    });
+    let press = move |_| match action.get_untracked() {
+        None => pager.leave_intro(),
+        Some(PrimaryAction::TryAnother) => {
+            pager.turn_to(CardKind::Choices);
+            player.press_primary();
+        }
+        Some(_) => player.press_primary(),
+    };
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
     let has_acted = Memo::new(move |_| player.test(Player::has_acted));
     let has_hint = Memo::new(move |_| player.read(has_hint));
@@ -59,13 +77,12 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
     });
     view! {
         <div class="lesson-foot">
+            {pager.buttons()}
             <button
                 type="button" id="go" class="go" class:soft=is_soft class:stuck=is_stuck
-                class:skip=move || action.get() == Some(PrimaryAction::SkipAhead)
-                hidden=move || action.get().is_none()
-                on:click=move |_| player.press_primary()
+                hidden=move || text.read().is_none() on:click=press
             >
-                {move || action.get().map(|action| player.with(|runner| label(action, runner)))}
+                {text}
                 {move || player.is_celebrating.get().then(confetti)}
             </button>
             {move || can_undo.get().then(|| aid(Icon::Undo, tr!("Undo"), AttemptInput::Undo.into(), false))}

@@ -1,6 +1,6 @@
 //! A step's goals, with their hints and feedback.
 
-use faultline_course::{Goal, Inline, plain_text};
+use faultline_course::{Goal, plain_text};
 use faultline_player::runner::Phase;
 use faultline_player::{AttemptInput, Player};
 
@@ -113,32 +113,16 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
             }
         })
     };
-    view! { {budget} {dead_end} {move || remark.get().map(|text| view! { <p class="lesson-then">{text}</p> })} }
+    view! { {budget} {dead_end} {move || remark.get().map(|text| view! { <p class="lesson-then task-remark">{text}</p> })} }
 }
 
 /// The feedback on a failed attempt or dial value.
 #[component]
 pub fn AttemptFeedback(player: LessonPlayer) -> impl IntoView {
-    let feedback = Memo::new(move |_| {
-        player.read(|it| match it.activity().dial() {
-            Some(dial) => dial_feedback(it, dial.value()?),
-            None => Some((it.task()?.feedback()?.to_vec(), false)),
-        })
-    });
+    let feedback = Memo::new(move |_| player.read(Player::feedback));
     move || {
         let (feedback, is_exploring) = feedback.get()?;
         let verdict = (!is_exploring).then(|| view! { <b>{tr!("Not quite.")}</b>" " });
         Some(view! { <p class="lesson-said">{verdict}{line(&feedback)}</p> })
     }
-}
-
-/// Returns the words under a dial's value, and whether they do without a "Not quite".
-pub fn dial_feedback(player: &Player, value: usize) -> Option<(Vec<Inline>, bool)> {
-    if let Some(repair) = player.activity().repair() {
-        // A repair's report has its own verdict.
-        return Some((repair.report(value, player.run_id()?)?, true));
-    }
-    let dial = player.activity().dial()?;
-    let text = dial.feedback(value, player.runner().phase())?;
-    Some((vec![Inline::Text(text.to_owned())], dial.is_exploring(value)))
 }

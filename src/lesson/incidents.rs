@@ -7,10 +7,11 @@ use faultline_player::activity::DialState;
 use faultline_player::runner::Screen;
 use faultline_player::{DialInput, Navigation};
 
-use super::goals::AttemptFeedback;
+use super::deck::Pager;
 use super::player::LessonPlayer;
 use super::postmortem::{lesson_links, source_link};
 use super::prose::blocks;
+use super::step::ChoiceFeedback;
 use super::{Pane, language_notice, load, render_pane};
 use crate::platform::exchange::use_exchange;
 use crate::platform::progress::ProgressStore;
@@ -61,19 +62,23 @@ fn replay(player: LessonPlayer) -> View {
     let explanation = StoredValue::new(step.explanation.clone());
     let is_fixed = Memo::new(move |_| player.dial(DialState::value).is_some_and(|value| value > 0));
     let sources = incident.sources.iter().map(|source| view! { <li>{source_link(source)}</li> });
-    view! {
-        <section class="lesson" aria-label=tr!("Incident")>
-            <div class="lesson-page">
-                {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
-                <h1 class="lesson-step-title" tabindex="-1">{incident.title.clone()}</h1>
-                <p class="lesson-quiet">{incident.hook.clone()}</p>
-                <div class="lesson-prose">{blocks(&step.prose)}</div>
-                {step.dial.as_ref().map(|dial| variant_buttons(player, dial))}
-                {move || is_fixed.get().then(|| explanation.with_value(|text| view! { <div class="lesson-why lesson-prose">{blocks(text)}</div> }))}
-                <ul class="incident-sources">{sources.collect_view()}{lesson_links(&incident)}</ul>
-            </div>
-        </section>
-    }
+    let pager = Pager::provide(player);
+    let text = view! {
+        {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
+        <h1 class="lesson-step-title" tabindex="-1">{incident.title.clone()}</h1>
+        <p class="lesson-quiet">{incident.hook.clone()}</p>
+        <div class="lesson-prose">{blocks(&step.prose)}</div>
+        {step.dial.as_ref().map(|dial| variant_buttons(player, dial))}
+        {move || is_fixed.get().then(|| explanation.with_value(|text| view! { <div class="lesson-why lesson-prose">{blocks(text)}</div> }))}
+        <ul class="incident-sources">{sources.collect_view()}{lesson_links(&incident)}</ul>
+    };
+    let main_button = move || {
+        let label = pager.intro_action()?;
+        Some(
+            view! { <button type="button" id="go" class="go" on:click=move |_| pager.leave_intro()>{label}</button> },
+        )
+    };
+    pager.pane(tr!("Incident"), text, view! { <div class="lesson-foot">{pager.buttons()}{main_button}</div> })
 }
 
 /// Renders the buttons for the original run and for each possible fix.
@@ -89,6 +94,7 @@ fn variant_buttons(player: LessonPlayer, dial: &Dial) -> View {
             >
                 {name}
             </button>
+            <ChoiceFeedback player index/>
         }
     };
     let mut buttons = dial.values.iter().map(|value| value.label.clone()).enumerate().map(button);
@@ -96,7 +102,6 @@ fn variant_buttons(player: LessonPlayer, dial: &Dial) -> View {
     view! {
         <div class="answers" role="group" aria-label=tr!("The run")>
             {original}
-            <AttemptFeedback player/>
             <p class="question">{dial.label.clone()}</p>
             {buttons.collect_view()}
         </div>

@@ -19,7 +19,7 @@ use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
 
 use super::place::Place;
-use super::scroll::{begin_reading, show_answers, show_feedback, show_verdict};
+use super::scroll::{begin_reading, focus_untried_answer, show_feedback};
 use super::status::{stage_config, status};
 use super::{end, fetch_code};
 use crate::platform::exchange::use_exchange;
@@ -254,7 +254,7 @@ impl LessonPlayer {
     pub fn press_primary(self) {
         match untrack(|| self.primary_action()) {
             Some(PrimaryAction::Next) => self.next(),
-            Some(PrimaryAction::TryAnother) => show_answers(),
+            Some(PrimaryAction::TryAnother) => focus_untried_answer(),
             _ => self.send(Navigation::Primary),
         }
     }
@@ -455,11 +455,7 @@ impl LessonPlayer {
         if self.store.is_none() {
             return;
         }
-        if self.player.with_value(|it| it.question().is_settled_by_run()) {
-            show_verdict()
-        } else {
-            show_feedback()
-        }
+        show_feedback();
         // The button that started the run may be gone by now.
         request_animation_frame(|| {
             if is_focus_lost() {

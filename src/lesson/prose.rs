@@ -3,6 +3,7 @@
 use faultline_course::{Block, Inline};
 use leptos::ev::KeyboardEvent;
 
+use super::deck::card_element;
 use crate::ui::widgets::reveal;
 use crate::ui::*;
 
@@ -42,13 +43,19 @@ fn inline(part: &Inline) -> View {
     }
 }
 
-/// Renders a term in bold. Activating it toggles its definition, which opens below the term's line.
+/// Renders a term in bold. Activating it toggles its definition, which opens below the term's line or, on a phone, above the card.
 /// It's a span with a button role, because a real button can't wrap across lines.
 fn defined_term(text: &str, definition: &str) -> View {
     let (open, content) = (RwSignal::new(false), definition.to_owned());
     let toggle = move || {
         open.update(|open| *open = !*open);
         request_animation_frame(|| reveal(".defined:focus + .definition"));
+    };
+    // Above a card, all definitions open in the same place.
+    let on_blur = move |_| {
+        if card_element().is_some() {
+            open.try_update(|open| *open = false);
+        }
     };
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" && open.get_untracked() {
@@ -63,7 +70,7 @@ fn defined_term(text: &str, definition: &str) -> View {
     view! {
         <span
             class="defined" role="button" tabindex="0" title=definition aria-expanded=move || open.get().to_string()
-            on:click=move |_| toggle() on:keydown=on_key
+            on:click=move |_| toggle() on:keydown=on_key on:blur=on_blur
         >
             <dfn>{text.to_owned()}</dfn>
         </span>

@@ -10,6 +10,7 @@ use faultline_player::runner::LessonRunner;
 use faultline_player::task::Referee;
 use faultline_player::{AttemptInput, Navigation, Player, RunId};
 
+use super::deck::Pager;
 use super::goals::Goals;
 use super::player::LessonPlayer;
 use super::prose::blocks;
@@ -47,6 +48,8 @@ pub fn puzzle_task(player: LessonPlayer) -> View {
     });
     let best = Memo::new(move |_| player.with(|runner| runner.progress().stars));
     let (goals, explanation) = (step.goals.clone(), step.explanation.clone());
+    // This text is loaded lazily, so it may arrive after its card was measured.
+    use_context::<Pager>().into_iter().for_each(Pager::refit);
     view! {
         <div class="puzzle-head">
             <h1 class="lesson-step-title" tabindex="-1">{step.title.clone()}</h1>

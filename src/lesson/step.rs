@@ -4,13 +4,13 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use faultline_course::{Block, Chart, Choice, Control, Dial, Goal, Prediction, Step, plain_text};
+use faultline_player::DialInput;
 use faultline_player::activity::DialState;
 use faultline_player::runner::{LessonRunner, Phase};
-use faultline_player::{DialInput, Player, RunId};
 
 use super::card::Belief;
 use super::chart::LiveChart;
-use super::goals::{AttemptFeedback, Goals, TaskStatus, dial_feedback};
+use super::goals::{AttemptFeedback, Goals, TaskStatus};
 use super::knobs::Knobs;
 use super::panels::Panels;
 use super::player::LessonPlayer;
@@ -18,7 +18,7 @@ use super::playground::PlaygroundPane;
 use super::prose::{blocks, correction, line};
 use super::scroll::{focus_primary_button, show_feedback};
 use crate::session::{Feature, use_restrictions, use_stage_setup, use_view_mode};
-use crate::ui::widgets::{LazyPane, lazy, reveal};
+use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
 
 chunk! {
@@ -106,24 +106,10 @@ pub fn mount_chart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> im
 /// The caption of the run on the stage, unless the step's explanation precedes it (see [`FollowUp`]).
 #[component]
 pub fn Caption(player: LessonPlayer) -> impl IntoView {
-    let caption = Memo::new(move |_| {
-        player.read(|player| match (player.run_id()?, player.runner().phase()) {
-            (RunId::Main, Phase::Watch) => Some(player.caption()),
-            (RunId::FollowUp(_), _) if !follows_explanation(player) => Some(player.caption()),
-            _ => None,
-        })
-    });
+    let caption = Memo::new(move |_| player.read(|it| it.question().leading_caption()));
     move || {
-        caption.get().filter(|text| !text.is_empty()).map(|text| view! { <p class="lesson-then">{text}</p> })
+        (!caption.read().is_empty()).then(|| view! { <p class="lesson-then run-caption">{caption.get()}</p> })
     }
-}
-
-/// Returns `true` if the follow-up run on the stage comes after the step's explanation or goal.
-fn follows_explanation(player: &Player) -> bool {
-    player.runner().current_step().is_some_and(|step| {
-        let has_own = step.follow_ups.last().is_some_and(|run| !run.explanation.is_empty());
-        !step.goals.is_empty() || !step.has_script() || step.has_prediction() && has_own
-    })
 }
 
 /// The caption and, once it's over, the explanation of a follow-up run.
@@ -132,7 +118,8 @@ pub fn FollowUp(player: LessonPlayer) -> impl IntoView {
     let texts = Memo::new(move |_| {
         player.read(|player| {
             let (run, has_finished) = (player.question().follow_up()?, player.run()?.has_finished);
-            let caption = if follows_explanation(player) { run.caption.clone() } else { vec![] };
+            let caption =
+                if player.question().explains_before_follow_up() { run.caption.clone() } else { vec![] };
             Some((caption, if has_finished { run.explanation.clone() } else { vec![] }))
         })
     });
@@ -140,8 +127,8 @@ pub fn FollowUp(player: LessonPlayer) -> impl IntoView {
         let (caption, explanation) = texts.get()?;
         show_feedback();
         Some(view! {
-            {(!caption.is_empty()).then(|| view! { <p class="lesson-then">{line(&caption)}</p> })}
-            {(!explanation.is_empty()).then(|| view! { <div class="lesson-why lesson-prose"><p>{line(&explanation)}</p></div> })}
+            {(!caption.is_empty()).then(|| view! { <p class="lesson-then follow-up">{line(&caption)}</p> })}
+            {(!explanation.is_empty()).then(|| view! { <div class="lesson-why lesson-prose follow-up"><p>{line(&explanation)}</p></div> })}
         })
     }
 }
@@ -198,7 +185,7 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
             {move || (is_revealed.get() && mine() && !right).then(|| correction(&feedback))}
         }
     };
-    let is_short = prediction.options.iter().all(|option| plain_text(&option.text).len() <= MAX_SHORT_LABEL);
+    let is_short = prediction.has_short_options();
     let options = prediction.options.into_iter().enumerate().map(option).collect_view();
     // The workbench offers the answer's own run.
     let belief = move || {
@@ -212,15 +199,12 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
             {options}
         </div>
         {move || awaits_moves.get().then(|| {
-            request_animation_frame(|| reveal(".goals + .budget, .goals:not(:has(+ .budget))"));
-            view! { <p class="lesson-then">{tr!("Now try it, and see if you’re right.")}</p> }
+            show_feedback();
+            view! { <p class="lesson-then try-it">{tr!("Now try it, and see if you’re right.")}</p> }
         })}
         {belief}
     }
 }
-
-/// The maximum length of answers and dial labels that are laid out in a row.
-const MAX_SHORT_LABEL: usize = 8;
 
 /// The number of characters that fit under a slider, which labels its positions if they all do.
 const MAX_TICK_CHARS: usize = 42;
@@ -228,6 +212,7 @@ const MAX_TICK_CHARS: usize = 42;
 /// A slider or a choice. Each value replays the run.
 #[component]
 pub fn DialControl(player: LessonPlayer, dial: Dial, phase: Memo<Phase>) -> impl IntoView {
+    let short = dial.has_short_options();
     let Dial { label, values, second_dial, no_solution_label, buttons, .. } = dial;
     let count = values.len();
     let labels = StoredValue::new(values.into_iter().map(|value| value.label).collect::<Vec<_>>());
@@ -246,8 +231,6 @@ pub fn DialControl(player: LessonPlayer, dial: Dial, phase: Memo<Phase>) -> impl
         }
     });
     if buttons {
-        let short = labels.with_value(|labels| labels.iter().all(|word| word.len() <= MAX_SHORT_LABEL))
-            && none.is_none();
         let buttons = labels.get_value().into_iter().enumerate();
         let buttons = buttons.map(|(index, text)| view! { <ChoiceButton player index text/> }).collect_view();
         return view! {
@@ -345,7 +328,7 @@ fn ChoiceButton(player: LessonPlayer, index: usize, text: String) -> impl IntoVi
 /// it don't move.
 #[component]
 pub fn ChoiceFeedback(player: LessonPlayer, index: usize) -> impl IntoView {
-    let feedback = Memo::new(move |_| player.read(|it| dial_feedback(it, index)));
+    let feedback = Memo::new(move |_| player.read(|it| it.dial_feedback(index)));
     move || match feedback.get()? {
         (feedback, true) => Some(view! { <p class="lesson-said">{line(&feedback)}</p> }),
         (feedback, false) => Some(correction(&feedback)),

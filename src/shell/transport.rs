@@ -7,7 +7,7 @@ use crate::session::{
     CurrentRun, use_controller, use_current_lesson, use_navigator, use_playback, use_run, use_stage_setup,
     use_view_mode,
 };
-use crate::ui::widgets::Icon;
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
 use crate::workbench::transport::Rail;
 
@@ -34,6 +34,22 @@ pub fn CompactTransport(
     });
     let is_idle = move || !shown.get().1 || !always && setup.config().show_ordering;
     let play_label = move || if playback.is_playing() { tr!("Pause") } else { tr!("Play") };
+    // On a phone, only Play shows until the learner pauses. The rest then covers the footer until the lesson goes on.
+    let is_unfolded = RwSignal::new(false);
+    let place = Memo::new(move |_| current_lesson.status().map(|lesson| (lesson.step, lesson.phase)));
+    effect(move |_| {
+        place.track();
+        is_unfolded.set(false);
+    });
+    effect(move |_| {
+        if playback.is_playing() {
+            is_unfolded.set(false);
+        }
+    });
+    let fold = move |_| {
+        is_unfolded.set(false);
+        focus_on(".thin-play");
+    };
     let replay = move |_| {
         navigator.seek(run.start_cursor());
         playback.play();
@@ -50,7 +66,8 @@ pub fn CompactTransport(
     };
     let toggle = move |_| {
         if playback.is_playing() {
-            return playback.pause();
+            playback.pause();
+            return is_unfolded.set(true);
         }
         controller.send(Input::Play);
         // A finished run starts over, unless the lesson has just started its next one.
@@ -61,11 +78,11 @@ pub fn CompactTransport(
     };
     let awaits_move = Memo::new(move |_| setup.config().awaits_move && !playback.is_playing());
     view! {
-        <div class="thin" class:idle=is_idle role="group" aria-label=tr!("Transport")>
+        <div class="thin" class:idle=is_idle class:unfolded=is_unfolded role="group" aria-label=tr!("Transport")>
             <button type="button" class="thin-box" aria-label=tr!("Replay") on:click=replay>
                 {Icon::Restart.view()}<span>{tr!("Replay")}</span>
             </button>
-            <button type="button" class="thin-box" aria-label=play_label on:click=toggle>
+            <button type="button" class="thin-box thin-play" aria-label=play_label on:click=toggle>
                 {move || if playback.is_playing() { Icon::Pause.view() } else { Icon::Play.view() }}
             </button>
             <div class="thin-box">
@@ -75,6 +92,7 @@ pub fn CompactTransport(
             </div>
             <Rail/>
             <span class="thin-status"><span>{move || awaits_move.get().then(|| tr!("Paused for your move"))}</span></span>
+            <button type="button" class="thin-fold" aria-label=tr!("Hide the playback controls") on:click=fold>{Icon::Close.view()}</button>
         </div>
     }
 }

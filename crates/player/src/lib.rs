@@ -17,6 +17,7 @@
 pub mod activity;
 mod command;
 mod context;
+pub mod deck;
 pub mod demonstration;
 pub mod gestures;
 mod input;

@@ -1,6 +1,6 @@
 //! The sequencer, which takes the learner through a lesson's steps and passes each input to the part that handles it.
 
-use faultline_course::{Lesson, Settings};
+use faultline_course::{Inline, Lesson, Settings};
 use faultline_scene::{Scene, Staging, Target};
 use faultline_sim::{Timeline, WorldView};
 
@@ -25,7 +25,7 @@ pub enum PrimaryAction {
     SkipAhead,
     /// Starts the follow-up run with this index.
     FollowUp(usize),
-    /// Returns to the options after a failed choice. The page scrolls to them.
+    /// Returns to the options after a failed choice. The page brings them into view.
     TryAnother,
     /// Starts the first attempt at the goals.
     Try,
@@ -132,6 +132,25 @@ impl Player {
     pub fn checklist(&self, goal: usize, timeline: &Timeline) -> Vec<bool> {
         let run = self.run().filter(|run| matches!(run.id, RunId::Attempt | RunId::Demonstration));
         run.map(|run| run.watcher.checklist(goal, timeline)).unwrap_or_default()
+    }
+
+    /// Returns the words under a dial's value, and whether they do without a "Not quite".
+    pub fn dial_feedback(&self, value: usize) -> Option<(Vec<Inline>, bool)> {
+        if let Some(repair) = self.activity().repair() {
+            // A repair's report has its own verdict.
+            return Some((repair.report(value, self.run_id()?)?, true));
+        }
+        let dial = self.activity().dial()?;
+        let text = dial.feedback(value, self.runner().phase())?;
+        Some((vec![Inline::Text(text.to_owned())], dial.is_exploring(value)))
+    }
+
+    /// Like [`Player::dial_feedback`], for the selected value or the failed attempt.
+    pub fn feedback(&self) -> Option<(Vec<Inline>, bool)> {
+        match self.activity.dial() {
+            Some(dial) => self.dial_feedback(dial.value()?),
+            None => Some((self.task()?.feedback()?.to_vec(), false)),
+        }
     }
 
     /// Returns the question that the driver should answer with [`Input::Advise`], if any.

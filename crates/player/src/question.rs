@@ -52,14 +52,19 @@ impl<'a> Question<'a> {
         }
     }
 
-    /// Returns `true` if the run on the stage decides the prediction or a dial's value.
-    pub fn is_settled_by_run(self) -> bool {
-        match self.cx.run_id() {
-            Some(RunId::FollowUp(index)) => {
-                index + 1 == self.cx.step().follow_ups.len() && self.needs_all_runs()
-            }
-            Some(RunId::Attempt) => self.cx.step().predicts_moves() && self.is_revealed(),
-            id => matches!(id, Some(RunId::Main | RunId::Dial(_) | RunId::Job(_))),
+    /// Returns `true` if the follow-up runs come after the step's explanation or goal.
+    pub fn explains_before_follow_up(self) -> bool {
+        let step = self.cx.step();
+        let has_own = step.follow_ups.last().is_some_and(|run| !run.explanation.is_empty());
+        !step.goals.is_empty() || !step.has_script() || step.has_prediction() && has_own
+    }
+
+    /// Returns the caption of the run on the stage if it goes above the explanation, and otherwise an empty string.
+    pub fn leading_caption(self) -> String {
+        match (self.cx.run_id(), self.cx.runner.phase()) {
+            (Some(RunId::Main), Phase::Watch) => self.cx.caption(),
+            (Some(RunId::FollowUp(_)), _) if !self.explains_before_follow_up() => self.cx.caption(),
+            _ => String::new(),
         }
     }
 

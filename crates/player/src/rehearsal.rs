@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use faultline_course::runs::{PrepareError, new_timeline, run_script};
-use faultline_course::{Labels, Lesson, Note, Step, StepPane};
+use faultline_course::{Inline, Labels, Lesson, Note, Step, StepPane};
 use faultline_scene::{Banner, Scene, Staging, Tone};
 use faultline_sim::{NodeView, Timeline, VerdictView, WorldView};
 
 use crate::activity::{DialState, TaskState};
+use crate::deck::{CardKind, Deck};
 use crate::moves::{Move, move_keys};
 use crate::playback::Animation;
 use crate::prepare::prepare_dial;
@@ -38,6 +39,32 @@ pub struct Still {
     pub elapsed_ms: f64,
     /// The IDs of the safety properties that are violated.
     pub violations: Vec<String>,
+    pub text: TextState,
+}
+
+/// The state of the text beside a [`Still`].
+#[derive(Clone, Debug)]
+pub struct TextState {
+    /// The cards on a phone that has no room for their context.
+    pub deck: Deck,
+    pub dial_value: Option<usize>,
+    /// See [`Player::feedback`].
+    pub feedback: Option<(Vec<Inline>, bool)>,
+    /// The caption above the explanation, which may be empty.
+    pub caption: String,
+    pub shows_explanation: bool,
+}
+
+impl TextState {
+    fn of(player: &Player) -> TextState {
+        TextState {
+            deck: Deck::new(player, &CardKind::ALL),
+            dial_value: player.activity.dial().and_then(DialState::value),
+            feedback: player.feedback(),
+            caption: player.question().leading_caption(),
+            shows_explanation: player.question().shows_explanation(),
+        }
+    }
 }
 
 /// One of the ways in which a step is played.
@@ -405,6 +432,7 @@ impl Driver {
             has_lower_pane,
             elapsed_ms,
             violations: verdicts.filter(VerdictView::is_violated).map(|it| it.property).collect(),
+            text: TextState::of(&self.player),
         });
     }
 

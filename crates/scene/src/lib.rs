@@ -67,4 +67,4 @@ pub use scene::{
 };
 pub use screen::{Density, Screen, WINDOWS, Window};
 pub use svg::{Px, hue_name};
-pub use text::Font;
+pub use text::{Font, Weight};

@@ -3,12 +3,20 @@
 /// The characters beyond ASCII that have an entry in [`ADVANCES`].
 const EXTRA: &str = "·–‘’“”…×−¿¡í";
 
-/// Advance widths at weights 600 and 700, in units of 1/200 em, for printable ASCII and then [`EXTRA`].
+/// Advance widths at each [`Weight`], in units of 1/200 em, for printable ASCII and then [`EXTRA`].
 ///
 /// All digits have the width of the widest, so that a changing number doesn't change the layout. Kerning
 /// is ignored, since it only makes text narrower.
 #[rustfmt::skip]
-const ADVANCES: [[u8; 107]; 2] = [
+const ADVANCES: [[u8; 107]; 3] = [
+    [
+        49, 60, 64, 126, 113, 157, 129, 40, 70, 70, 96, 125, 45, 83, 42, 78, 128, 128, 128, 128,
+        128, 128, 128, 128, 128, 128, 51, 52, 125, 125, 125, 101, 198, 135, 122, 144, 138, 118, 109, 152,
+        150, 54, 103, 122, 104, 169, 155, 155, 116, 156, 125, 123, 110, 141, 139, 192, 123, 121, 128, 65,
+        78, 65, 110, 88, 44, 102, 117, 108, 117, 109, 74, 117, 112, 46, 54, 97, 44, 170, 112, 116,
+        118, 116, 68, 93, 76, 112, 104, 157, 95, 105, 98, 77, 51, 77, 113, 51, 110, 36, 36, 66,
+        66, 123, 125, 125, 93, 59, 46,
+    ],
     [
         49, 62, 76, 126, 112, 161, 130, 46, 74, 74, 97, 126, 49, 83, 47, 83, 129, 129, 129, 129,
         129, 129, 129, 129, 129, 129, 57, 58, 126, 126, 126, 102, 199, 140, 123, 145, 139, 118, 111, 150,
@@ -27,7 +35,35 @@ const ADVANCES: [[u8; 107]; 2] = [
     ],
 ];
 
-/// A type size and weight.
+/// A weight of the typeface.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Weight {
+    /// 400, for the text beside the stage.
+    Normal,
+    /// 600.
+    Semibold,
+    /// 700.
+    Bold,
+}
+
+impl Weight {
+    /// Returns the width of `text` at a type size, without kerning. Both are in pixels.
+    pub fn width(self, text: &str, size: f64) -> f64 {
+        let advances = &ADVANCES[self as usize];
+        let advance = |c: char| match c {
+            ' '..='~' => advances[c as usize - 32],
+            _ => match EXTRA.chars().position(|extra| extra == c) {
+                Some(index) => advances[95 + index],
+                None if c.is_lowercase() => 124,
+                // Accented capitals, and symbols that come from a fallback typeface.
+                None => 190,
+            },
+        };
+        f64::from(text.chars().map(|c| u32::from(advance(c))).sum::<u32>()) * size / 200.0
+    }
+}
+
+/// A type size and weight on the stage.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Font {
     /// The size, in pixels.
@@ -47,17 +83,8 @@ impl Font {
 
     /// Returns an upper bound on the width of `text`, in pixels.
     pub fn width(self, text: &str) -> f64 {
-        let advances = &ADVANCES[usize::from(self.bold)];
-        let advance = |c: char| match c {
-            ' '..='~' => advances[c as usize - 32],
-            _ => match EXTRA.chars().position(|extra| extra == c) {
-                Some(index) => advances[95 + index],
-                None if c.is_lowercase() => 124,
-                // Accented capitals, and symbols that come from a fallback typeface.
-                None => 190,
-            },
-        };
-        f64::from(text.chars().map(|c| u32::from(advance(c))).sum::<u32>()) * self.size / 200.0
+        let weight = if self.bold { Weight::Bold } else { Weight::Semibold };
+        weight.width(text, self.size)
     }
 
     /// Returns the distance between the baselines of consecutive lines, in pixels.

@@ -26,6 +26,7 @@ mod summary_map;
 mod tasks;
 mod terms;
 mod text;
+mod text_fit;
 pub mod transcript;
 
 use std::fmt;
@@ -82,6 +83,8 @@ pub enum LessonCheck {
     TermsAreIntroduced,
     /// Word, step and question counts are within limits, and the stated duration is accurate.
     SizesAreWithinLimits,
+    /// In English, each card of a step's text fits on a 390×750 phone without scrolling.
+    TextFits,
     /// Quoted numbers match the reference table and don't overstate how well they were verified.
     NumbersAreSourced,
     /// Every fault that a run uses is on the lesson's palette.
@@ -110,6 +113,7 @@ impl LessonCheck {
         LessonCheck::LanguageIsPlain,
         LessonCheck::TermsAreIntroduced,
         LessonCheck::SizesAreWithinLimits,
+        LessonCheck::TextFits,
         LessonCheck::NumbersAreSourced,
         LessonCheck::FaultsAreOnPalette,
         LessonCheck::ReplaysAreIdentical,
@@ -147,6 +151,7 @@ impl LessonCheck {
             LessonCheck::LanguageIsPlain => "text is free of code-like notation",
             LessonCheck::TermsAreIntroduced => "terms are used and defined",
             LessonCheck::SizesAreWithinLimits => "text is within length limits",
+            LessonCheck::TextFits => "text fits on a phone",
             LessonCheck::NumbersAreSourced => "numbers match their sources",
             LessonCheck::FaultsAreOnPalette => "every fault used is on the palette",
             LessonCheck::ReplaysAreIdentical => "replays are identical",
@@ -317,6 +322,7 @@ impl Task {
             LessonCheck::AnyPlayWorks => matches!(self, Task::RandomPlay(_)),
             LessonCheck::VerdictsMatchFrames => matches!(self, Task::ImpatientPlay(_)),
             LessonCheck::FirstMovesAreFair => matches!(self, Task::FirstMoves(_)),
+            LessonCheck::TextFits => matches!(self, Task::Step(_)),
             LessonCheck::FixesHold => matches!(self, Task::Searches(_)),
             LessonCheck::GoalsCanBeReached | LessonCheck::RunsAreWatchable => {
                 !matches!(self, Task::RandomPlay(_))
@@ -445,6 +451,7 @@ impl Checker {
                 if let Some(rehearsal) = &rehearsal {
                     staging::check_runs(lesson, step, rehearsal, report);
                     staging::check_frames(lesson, step, rehearsal, report);
+                    text_fit::check_step(lesson, step, rehearsal, report);
                 }
                 rehearsals.push(Rehearsal { stills: vec![], ..rehearsal.unwrap_or_default() });
             }

@@ -32,7 +32,7 @@ use crate::shell::root;
 
 /// Stylesheets needed for a lesson's first paint. The full bundle loads when the lesson starts playing.
 const CRITICAL_STYLES: &[&str] =
-    &["tokens", "fonts", "lesson", "plot", "scene", "shell", "stage", "transport", "widgets"];
+    &["tokens", "fonts", "lesson", "phone", "plot", "scene", "shell", "stage", "transport", "widgets"];
 
 /// The page generator's description of the site; see `crates/site/src/manifest.rs`.
 #[derive(Deserialize)]
@@ -147,7 +147,7 @@ fn write_documents(
     let script = |name: &str| fs::read_to_string(root().join("scripts").join(name));
     let visit = script("visit.js")?
         + &format!("if (globalThis.document) trackVisit(() => import(\"./{failure_script}\"));\n");
-    let prefix = visit + &offer + modules + &script("translated.js")? + &script("more.js")?;
+    let prefix = visit + &offer + modules + &script("translated.js")?;
     let suffix = handout::loader(&handout) + &if release { offline::registration() } else { String::new() };
     let template = assets::move_inline_script(&html, dist, &prefix, &suffix)?;
     for page in pages {

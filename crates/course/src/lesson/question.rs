@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Arrangement, Casting, Lesson, Stage, Step, Trial};
 use crate::Labels;
-use crate::prose::Inline;
+use crate::prose::{Inline, plain_text};
 
 /// A question about the outcome of a run. Answering it starts the run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -16,6 +16,16 @@ pub struct Prediction {
     /// Whether the answer is revealed only after all of the step's runs, rather than after the first.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_all: bool,
+}
+
+/// The maximum length of options that are laid out in a row, in bytes.
+pub(super) const MAX_SHORT_OPTION: usize = 8;
+
+impl Prediction {
+    /// Returns `true` if the options are laid out in a row.
+    pub fn has_short_options(&self) -> bool {
+        self.options.iter().all(|option| plain_text(&option.text).len() <= MAX_SHORT_OPTION)
+    }
 }
 
 /// A multiple-choice answer.

@@ -6,6 +6,7 @@ use std::str::FromStr;
 use faultline_sim::Predicate;
 use serde::{Deserialize, Serialize};
 
+use super::question::MAX_SHORT_OPTION;
 use super::{Settings, Step};
 use crate::prose::Inline;
 
@@ -216,6 +217,11 @@ impl Dial {
         scene.setup = substitute(&scene.setup);
         scene.script = substitute(&scene.script);
         Some(scene)
+    }
+
+    /// Returns `true` if a choice's options are laid out in a row.
+    pub fn has_short_options(&self) -> bool {
+        self.no_solution_label.is_empty() && self.values.iter().all(|it| it.label.len() <= MAX_SHORT_OPTION)
     }
 }
 

@@ -43,6 +43,11 @@ impl DialState {
         self.value
     }
 
+    /// Returns `true` if a value other than the baseline is selected.
+    pub(crate) fn has_answer(&self) -> bool {
+        self.value.is_some_and(|value| !self.is_baseline(value))
+    }
+
     pub(crate) fn meets_goal(&self) -> bool {
         self.meets_goal
     }

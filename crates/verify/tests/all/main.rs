@@ -9,6 +9,7 @@ mod lessons;
 mod puzzles;
 mod sandbox;
 mod schema;
+mod text_fit;
 mod translation;
 mod untrusted;
 
