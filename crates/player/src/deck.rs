@@ -64,6 +64,8 @@ pub enum Part {
     FollowUp,
     /// The current dare and the controls.
     Playground,
+    /// The current dare's conditions, even when a hint or a near miss needs room too.
+    Ticks,
 }
 
 impl Part {
@@ -83,6 +85,7 @@ impl Part {
             Part::Explanation => "explanation",
             Part::FollowUp => "follow-up",
             Part::Playground => "playground",
+            Part::Ticks => "ticks",
         }
     }
 }
@@ -160,7 +163,7 @@ fn activity_card(player: &Player, step: &Step) -> Option<Card> {
         Activity::Dial(_) | Activity::Repair(_) => Some(options),
         // A playground's text changes by itself, and would push an introduction out while it's being read.
         Activity::Playground(_) => {
-            Some(Card { kind: CardKind::Task, parts: &[Part::Playground], context: &[] })
+            Some(Card { kind: CardKind::Task, parts: &[Part::Playground], context: &[Part::Ticks] })
         }
     }
 }
@@ -197,7 +200,7 @@ fn is_learners_turn(player: &Player, step: &Step) -> bool {
     let is_done = player.runner().phase() == Phase::Done;
     match (player.run_id(), player.activity().dial()) {
         (Some(RunId::Attempt), _) => {
-            player.task().map_or(!is_done || step.has_dares(), |task| !task.is_won())
+            player.task().map_or(!is_done || step.has_dares(), |task| !task.is_won() || !task.is_over())
         }
         (Some(RunId::Dial(_)), Some(dial)) if has_slider(step) => {
             let has_solution = step.dial.as_ref().is_some_and(|dial| dial.no_solution_label.is_empty());

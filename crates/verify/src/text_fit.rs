@@ -26,6 +26,7 @@ const PADDING: f64 = 12.0;
 /// The space between parts, paragraphs and options.
 const GAP: f64 = 6.0;
 const TOUCH_TARGET: f64 = 44.0;
+const STAR: f64 = 34.0;
 const BUDGET: f64 = 28.0;
 /// The space above and below the text in a tinted box, together.
 const BOX_PADDING: f64 = 12.0;
@@ -41,6 +42,7 @@ const CAPTION: Style = Style { weight: Weight::Semibold, width: WIDTH - 15.0, ..
 const OPTION: Style = Style { line_height: 19.0, weight: Weight::Semibold, width: WIDTH - 50.0, ..BODY };
 const BOXED: Style = Style { width: WIDTH - 24.0, ..SMALL };
 const DARE: Style = Style { line_height: 20.0, width: WIDTH - 90.0, ..BOLD };
+const UNDER_DARE: Style = Style { width: WIDTH - 38.0, ..SMALL };
 
 /// The height of a card, and the height that there is for it.
 struct Fit<'a> {
@@ -109,7 +111,7 @@ impl Text<'_> {
             Part::Score if is_puzzle => BODY.line_height,
             Part::Win if is_puzzle => TOUCH_TARGET + BOX_PADDING,
             Part::Explanation if state.shows_explanation => prose(&step.explanation),
-            Part::Score | Part::Win | Part::Explanation => 0.0,
+            Part::Score | Part::Win | Part::Explanation | Part::Ticks => 0.0,
             Part::Question => self.question(),
             Part::Options => self.options(),
             Part::Answer => self.answer(),
@@ -124,7 +126,8 @@ impl Text<'_> {
             ),
             Part::Playground => {
                 let controls = step.playground.as_ref().map_or(0, |playground| playground.controls.len());
-                stack([tallest(step.goals.iter().map(dare)), controls as f64 * TOUCH_TARGET])
+                let stars = step.goals.len() as f64 * STAR;
+                stack([tallest(step.goals.iter().map(dare)).max(stars), controls as f64 * TOUCH_TARGET])
             }
         }
     }
@@ -151,7 +154,10 @@ impl Text<'_> {
 
     fn answer(&self) -> f64 {
         if let Some((dial, value)) = self.step.dial.as_ref().zip(self.state.dial_value) {
-            return BOX_PADDING + OPTION.plain_height(&dial.values[value].label) + self.feedback();
+            // A rehearsal doesn't search, so the right repair has yet to get its line of proof.
+            let has_proof = dial.repairs.is_some() && dial.feedback_for(value).is_none();
+            let proof = if has_proof { BOXED.line_height } else { 0.0 };
+            return BOX_PADDING + OPTION.plain_height(&dial.values[value].label) + self.feedback() + proof;
         }
         let options = || self.step.prediction.iter().flat_map(|prediction| &prediction.options);
         let answer = |option: &Choice| BOX_PADDING + OPTION.height(&option.text);
@@ -175,8 +181,15 @@ impl Text<'_> {
         let goals = &self.step.goals;
         let hints = goals.iter().flat_map(|goal| &goal.hints).map(|hint| boxed(BOXED.height(hint)));
         let budget = self.step.task.iter().filter(|rules| !rules.budget.is_empty()).map(|_| BUDGET);
-        let remark = tallest(hints.chain(budget).chain([boxed(self.feedback())]));
-        stack(goals.iter().filter(|goal| goal.conditions.len() > 1).map(checklist).chain([remark]))
+        let prompt = self.step.predicts_moves().then_some(CAPTION.line_height);
+        let remark = tallest(hints.chain([stack(budget.chain(prompt)), boxed(self.feedback())]));
+        stack(
+            goals
+                .iter()
+                .filter(|goal| goal.conditions.len() > 1)
+                .map(|goal| checklist(goal, SMALL))
+                .chain([remark]),
+        )
     }
 }
 
@@ -205,13 +218,14 @@ fn slider(dial: &Dial) -> f64 {
     ])
 }
 
-fn checklist(goal: &Goal) -> f64 {
-    SMALL.wrapped_height(goal.conditions.iter().map(|text| (TICK + SMALL.text_width(text), CONDITION_GAP)))
+fn checklist(goal: &Goal, style: Style) -> f64 {
+    style.wrapped_height(goal.conditions.iter().map(|text| (TICK + style.text_width(text), CONDITION_GAP)))
 }
 
 fn dare(goal: &Goal) -> f64 {
-    let remarks = goal.hints.iter().chain([&goal.explanation]).map(|text| SMALL.height(text));
-    DARE.height(&goal.text).max(TOUCH_TARGET) + tallest(remarks.chain([checklist(goal)]))
+    let explanation = labeled("What happened:", &goal.explanation);
+    let remarks = goal.hints.iter().chain([&explanation]).map(|text| UNDER_DARE.height(text));
+    DARE.height(&goal.text).max(TOUCH_TARGET) + tallest(remarks.chain([checklist(goal, UNDER_DARE)]))
 }
 
 /// Puts a label in bold before `text`.
