@@ -113,6 +113,7 @@ fn goal(solution: &str, wrong_path: &str, mistake: &str) -> Goal {
         }],
         hints: vec![],
         solution: solution.to_owned(),
+        needs_reset: false,
         wrong_path: wrong_path.to_owned(),
         explanation: vec![],
     }

@@ -9,7 +9,9 @@
 
 mod answers;
 mod assumptions;
+mod conditions;
 mod consequences;
+mod dares;
 mod execution;
 mod first_moves;
 pub mod frames;
@@ -62,6 +64,10 @@ pub enum LessonCheck {
     OutcomesAreShown,
     /// Neither doing nothing nor always taking the first move meets a goal.
     TasksNeedThought,
+    /// Every dare, and every task with several conditions, names them briefly.
+    ConditionsAreNamed,
+    /// No dare is earned by an earlier one's solution, background traffic or luck, and each can be won late and in order.
+    DaresAreIndependent,
     /// A lesson ends with a playground, at least half of the steps are played on the stage, at most two are answered from a
     /// list, and machines keep their color and their place unless a step says otherwise.
     StepsAreInteractive,
@@ -104,6 +110,8 @@ impl LessonCheck {
         LessonCheck::FramesAreLegible,
         LessonCheck::OutcomesAreShown,
         LessonCheck::TasksNeedThought,
+        LessonCheck::ConditionsAreNamed,
+        LessonCheck::DaresAreIndependent,
         LessonCheck::StepsAreInteractive,
         LessonCheck::AnyPlayWorks,
         LessonCheck::VerdictsMatchFrames,
@@ -142,6 +150,8 @@ impl LessonCheck {
             LessonCheck::FramesAreLegible => "frames have no layout defects",
             LessonCheck::OutcomesAreShown => "every run ends with a banner that agrees with it",
             LessonCheck::TasksNeedThought => "tasks can't be won without thought",
+            LessonCheck::ConditionsAreNamed => "goals name their conditions",
+            LessonCheck::DaresAreIndependent => "each dare takes its own idea, at any time",
             LessonCheck::StepsAreInteractive => "steps are played on one scene",
             LessonCheck::AnyPlayWorks => "random play gets responses, verdicts and legible frames",
             LessonCheck::VerdictsMatchFrames => "verdicts and handles agree with the frame on screen",
@@ -311,6 +321,7 @@ enum Task {
     FirstMoves(usize),
     RandomPlay(usize),
     ImpatientPlay(usize),
+    Dares(usize),
     Text,
 }
 
@@ -323,9 +334,10 @@ impl Task {
             LessonCheck::VerdictsMatchFrames => matches!(self, Task::ImpatientPlay(_)),
             LessonCheck::FirstMovesAreFair => matches!(self, Task::FirstMoves(_)),
             LessonCheck::TextFits => matches!(self, Task::Step(_)),
+            LessonCheck::DaresAreIndependent => matches!(self, Task::Dares(_)),
             LessonCheck::FixesHold => matches!(self, Task::Searches(_)),
             LessonCheck::GoalsCanBeReached | LessonCheck::RunsAreWatchable => {
-                !matches!(self, Task::RandomPlay(_))
+                !matches!(self, Task::RandomPlay(_) | Task::Dares(_))
             }
             _ => matches!(self, Task::Run(_) | Task::Step(_) | Task::Quiz(_) | Task::Text),
         }
@@ -352,7 +364,13 @@ impl Checker {
         let report = Report::new(&lesson);
         let (runs, steps) = (0..runs::all(&lesson).len(), 0..lesson.steps.len());
         let tasks = runs.map(Task::Run).chain(steps.clone().map(Task::Step)).chain(steps.flat_map(|it| {
-            [Task::Searches(it), Task::FirstMoves(it), Task::RandomPlay(it), Task::ImpatientPlay(it)]
+            [
+                Task::Searches(it),
+                Task::FirstMoves(it),
+                Task::RandomPlay(it),
+                Task::ImpatientPlay(it),
+                Task::Dares(it),
+            ]
         }));
         let tasks = tasks.chain((0..lesson.quiz.len()).map(Task::Quiz)).chain([Task::Text]).collect();
         Checker {
@@ -373,7 +391,11 @@ impl Checker {
         self.tasks.retain(|task| {
             !matches!(
                 task,
-                Task::Searches(_) | Task::FirstMoves(_) | Task::RandomPlay(_) | Task::ImpatientPlay(_)
+                Task::Searches(_)
+                    | Task::FirstMoves(_)
+                    | Task::RandomPlay(_)
+                    | Task::ImpatientPlay(_)
+                    | Task::Dares(_)
             )
         });
         for (index, step) in self.lesson.steps.iter().enumerate() {
@@ -401,7 +423,8 @@ impl Checker {
     /// Runs only the random plays.
     #[must_use]
     pub fn only_random_play(mut self) -> Checker {
-        self.tasks.retain(|task| matches!(task, Task::RandomPlay(_) | Task::ImpatientPlay(_)));
+        self.tasks
+            .retain(|task| matches!(task, Task::RandomPlay(_) | Task::ImpatientPlay(_) | Task::Dares(_)));
         self
     }
 
@@ -428,7 +451,8 @@ impl Checker {
             | Task::Searches(step)
             | Task::FirstMoves(step)
             | Task::RandomPlay(step)
-            | Task::ImpatientPlay(step) => step == index,
+            | Task::ImpatientPlay(step)
+            | Task::Dares(step) => step == index,
             Task::Quiz(_) | Task::Text => false,
         });
         self
@@ -446,6 +470,7 @@ impl Checker {
             Some(Task::Run(run)) => execution::check_run(lesson, run, report),
             Some(Task::Step(step)) => {
                 execution::check_step(lesson, step, report);
+                conditions::check_conditions(lesson, step, report);
                 tasks::check_tasks(lesson, step, report);
                 let rehearsal = try_rehearse(lesson, step, report);
                 if let Some(rehearsal) = &rehearsal {
@@ -462,7 +487,7 @@ impl Checker {
             Some(Task::Searches(step)) => interaction::check_step(lesson, step, report),
             Some(Task::RandomPlay(step)) => interaction::check_play(lesson, step, *play_percent, report),
             Some(Task::FirstMoves(step)) => first_moves::check(lesson, step, report),
-            Some(Task::ImpatientPlay(step)) => {
+            Some(Task::ImpatientPlay(step) | Task::Dares(step)) => {
                 interaction::check_impatient_play(lesson, step, *play_percent, report)
             }
             Some(Task::Text) => {

@@ -11,16 +11,14 @@ use super::execution::check_link;
 use super::play::first_met;
 use super::{LessonCheck, Report, step_subject};
 
-/// The number of events for which a learner who does nothing lets a run go on.
-const IDLE_EVENTS: u32 = 2_000;
 /// The number of moves after which a learner who always takes the first one gives up.
 const MAX_BLIND_MOVES: usize = 20;
 
-/// Checks the goals of a step.
+/// Checks the goals of a step's task.
 pub(super) fn check_tasks(lesson: &Arc<Lesson>, index: usize, report: &mut Report) {
     let step = &lesson.steps[index];
     let task = Task { lesson, step: index };
-    for goal in &step.goals {
+    for goal in step.goals.iter().filter(|_| step.task.is_some()) {
         let mut record = |check, label: &str, result| {
             report.record(
                 check,
@@ -30,9 +28,6 @@ pub(super) fn check_tasks(lesson: &Arc<Lesson>, index: usize, report: &mut Repor
         };
         if lesson.has_house_style() {
             record(LessonCheck::TasksNeedThought, "doing nothing", task.check_idle(goal));
-        }
-        if step.task.is_none() {
-            continue;
         }
         if lesson.has_house_style() && !step.predicts_moves() {
             record(LessonCheck::TasksNeedThought, "always taking the first move", task.check_blind(goal));
@@ -83,13 +78,9 @@ impl Task<'_> {
         let run = prepare_setup(self.lesson, self.step, &Settings::default());
         let mut timeline = run.map_err(|error| error.to_string())?.timeline;
         let from = timeline.cursor();
-        // In a task, time stands still until the learner makes a move.
-        if self.lesson.steps[self.step].task.is_none() {
-            while timeline.cursor() < from + IDLE_EVENTS && timeline.step().is_some() {}
-        }
         match first_met(&goal.predicate, &mut timeline, from) {
             None => Ok("does not reach the goal".to_owned()),
-            Some(event) => Err(format!("reaches the goal after {} events", event - from)),
+            Some(_) => Err("reaches the goal before the first move".to_owned()),
         }
     }
 

@@ -284,6 +284,9 @@ pub(super) struct GoalForm {
     pub wrong: Option<SpannedText>,
     /// One sentence on what has just happened, displayed once a playground's dare is met.
     pub explain: Option<SpannedText>,
+    /// Whether a dare needs a fresh run. The page then asks the learner to reset.
+    #[serde(default)]
+    pub reset: bool,
 }
 
 /// One of the conditions of a goal.

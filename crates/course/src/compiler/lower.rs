@@ -451,6 +451,7 @@ impl BlockContext<'_> {
             mistakes: form.tries.into_iter().map(|form| self.mistake(form)).collect(),
             hints,
             solution: self.attempt(form.solution),
+            needs_reset: form.reset,
             wrong_path: form.wrong.map(|script| self.attempt(script)).unwrap_or_default(),
             explanation: form.explain.map(|text| self.inlines(&text)).unwrap_or_default(),
         }

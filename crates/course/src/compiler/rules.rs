@@ -84,7 +84,7 @@ impl BlockContext<'_> {
     }
 
     pub fn playground(&self, form: PlaygroundForm) -> Playground {
-        let PlaygroundForm { faults, requests, timers, targets, clocks, dots, controls } = form;
+        let PlaygroundForm { faults, requests, timers, targets, clocks, dots, waits, controls } = form;
         if controls.len() > MAX_CONTROLS {
             self.report(
                 self.span_of_key("controls"),
@@ -96,6 +96,7 @@ impl BlockContext<'_> {
             self.task(TaskForm { requests, timers, targets, clocks, budget, ..TaskForm::default() });
         rules.requests.iter_mut().for_each(|request| request.times = Rules::UNLIMITED);
         Playground {
+            waits,
             rules,
             dots,
             controls: controls.into_iter().map(|control| self.control(control)).collect(),

@@ -31,6 +31,9 @@ pub struct Goal {
     /// One sentence on what has just happened, displayed once a dare is met.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub explanation: Vec<Inline>,
+    /// Whether a dare needs a fresh run, because an earlier one can use up its chance.
+    #[serde(rename = "reset", default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_reset: bool,
 }
 
 /// A common mistake and its feedback.

@@ -108,6 +108,8 @@ pub struct Playground {
     pub controls: Vec<Control>,
     /// Whether messages are drawn as dots.
     pub dots: bool,
+    /// Whether the run waits for the learner's first move.
+    pub waits: bool,
 }
 
 /// A setting that acts on the running system.
@@ -120,6 +122,13 @@ pub struct Control {
     pub values: Vec<LabeledValue>,
     /// The index of the value that the system starts with.
     pub start: usize,
+}
+
+impl Control {
+    /// Returns the script that gives the control the value with this index.
+    pub fn script(&self, value: usize) -> Option<String> {
+        Some(self.run.replace('$', &self.values.get(value)?.value))
+    }
 }
 
 /// The repairs that the learner chooses among, in the step after an open task. They are the values of its dial.

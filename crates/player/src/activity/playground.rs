@@ -115,7 +115,7 @@ impl PlaygroundState {
     }
 
     fn set(&mut self, control: usize, value: usize, cx: &mut Context, timeline: &Timeline) {
-        let Some(script) = self.controls().get(control).and_then(|it| script(it, value)) else { return };
+        let Some(script) = self.controls().get(control).and_then(|it| it.script(value)) else { return };
         // A script such as `heal` fails if it has nothing to change.
         if self.control_value(control, timeline) != Some(value) {
             self.changes.retain(|change| change.since <= timeline.cursor());
@@ -168,18 +168,13 @@ fn undo(cx: &mut Context, timeline: &Timeline) {
     cx.commands.push(jump_to(time, length));
 }
 
-/// Returns the script that gives a control the value with the given index.
-fn script(control: &Control, value: usize) -> Option<String> {
-    Some(control.run.replace('$', &control.values.get(value)?.value))
-}
-
 /// Finds the changes that `run` has made to the controls since `setup`, by the interventions that each value makes.
 fn find_changes(controls: &[Control], mut setup: Timeline, run: &Timeline) -> Vec<Change> {
     let (start, known) = (setup.len(), setup.interventions().len());
     let made = run.interventions().get(known..).unwrap_or_default();
     let mut changes: Vec<Change> = vec![];
     for (control, definition) in controls.iter().enumerate().filter(|_| !made.is_empty()) {
-        for (value, script) in (0..).map_while(|value| script(definition, value)).enumerate() {
+        for (value, script) in (0..).map_while(|value| definition.script(value)).enumerate() {
             setup.seek(start);
             setup.fork();
             _ = run_script(&mut setup, &script);

@@ -39,6 +39,7 @@ fn goal(id: &str, predicate: Predicate) -> Goal {
         mistakes: vec![],
         hints: vec![text("look closer"), text("do it")],
         solution: String::new(),
+        needs_reset: false,
         wrong_path: String::new(),
         explanation: vec![],
     }

@@ -75,6 +75,8 @@ pub(in crate::compiler) struct PlaygroundForm {
     pub clocks: Vec<String>,
     /// Whether messages are drawn as dots.
     pub dots: bool,
+    /// Whether the run waits for the learner's first move, because a chance in it comes only once.
+    pub waits: bool,
     /// Up to three settings that act on the running system.
     pub controls: Vec<ControlForm>,
 }
