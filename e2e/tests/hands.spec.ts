@@ -44,7 +44,7 @@ test('a task is won with taps, and the attack replays against each repair', { ta
   for (const [repair, report] of [
     ['Wait longer before retrying', 'Your attack still works.'],
     ['Never retry', 'That stops your attack, but breaks something else.'],
-    ['Number each payment, and skip repeats', 'That stops your attack, but there’s another.'],
+    ['Number each payment, and skip repeats', 'A retry has the same number'],
   ]) {
     await player.option(repair).click();
     await expect(async () => {

@@ -27,7 +27,9 @@ pub use panel::{CodeLine, Panel};
 pub use puzzle::{Puzzle, PuzzleEntry, Variant};
 pub use question::{Choice, Prediction, Question, QuestionKind};
 pub use recap::{DefinedTerm, Postmortem, Recap};
-pub use rules::{ClientRequest, Control, FaultMove, Playground, RepairOutcome, Repairs, Rules, TimerHandle};
+pub use rules::{
+    ClientRequest, Control, FaultMove, Playground, Repair, RepairOutcome, Repairs, Rules, TimerHandle,
+};
 pub use scene::{Dial, DialFeedback, LabeledValue, Note, NoteAnchor, OrderingTask, ScriptedRun, StepPane};
 pub use source::{Provenance, QuotedNumber, Source, Syllabus};
 

@@ -32,8 +32,8 @@ pub use lesson::{
     Dial, DialFeedback, ExperimentSummary, ExtraSeries, FaultMove, Goal, LabeledValue, Lesson, LessonPart,
     MAX_STEPS, MAX_WORDS, Mistake, NodePosition, Note, NoteAnchor, OrderingTask, OutcomeRule, Panel,
     Playground, Postmortem, Prediction, Provenance, Puzzle, PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind,
-    QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings, Source,
-    Stage, Statistic, Step, StepPane, Syllabus, TimerHandle, Trial, Variant, Verb, XAxis,
+    QuotedNumber, Recap, Region, Repair, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings,
+    Source, Stage, Statistic, Step, StepPane, Syllabus, TimerHandle, Trial, Variant, Verb, XAxis,
 };
 pub use outline::search::{Hit, IndexEntry, ResultGroup, ResultKind, fold_letter, index_file};
 pub use outline::{

@@ -74,8 +74,8 @@ fn add_step_runs<'l>(lesson: &'l Lesson, index: usize, runs: &mut Vec<LessonRun<
         let kind = if scene.continues { RunKind::Interactive } else { RunKind::Stage };
         push(&format!("run {}", position + 2), kind, settings, vec![before, &scene.script]);
     }
-    for (repair, _) in step.repairs().iter().flat_map(|repairs| &repairs.options) {
-        push("a repair", RunKind::Interactive, settings.with(repair), vec![]);
+    for repair in step.repairs().iter().flat_map(|repairs| &repairs.options) {
+        push("a repair", RunKind::Interactive, settings.with(&repair.settings), vec![]);
     }
     for goal in step.goals.iter().filter(|_| step.playground.is_some()) {
         let scripts = |script: &'l str| before.into_iter().chain([script]).collect::<Vec<_>>();

@@ -95,7 +95,7 @@ impl Activity {
     pub(crate) fn enter(&mut self, cx: &mut Context) -> Result {
         match self {
             Activity::Dial(dial) => dial.enter(cx),
-            Activity::Repair(_) => repair::show_attack(cx),
+            Activity::Repair(repair) => repair.enter(cx),
             Activity::Task(task) => task.enter(cx),
             Activity::Playground(playground) => playground.enter(cx),
             Activity::None | Activity::Ordering(_) => cx.load_main(),
@@ -142,7 +142,7 @@ impl Activity {
     pub(crate) fn on_finish(&mut self, is_first: bool, cx: &mut Context, timeline: &Timeline) -> Result {
         match (self, cx.run_id()) {
             (Activity::Dial(dial), Some(RunId::Dial(value))) if is_first => dial.judge(value, cx, timeline),
-            (Activity::Repair(repair), Some(RunId::Dial(option) | RunId::Job(option))) if is_first => {
+            (Activity::Repair(repair), Some(RunId::Dial(option) | RunId::Flaw(option))) if is_first => {
                 repair.judge(option, cx)?
             }
             (activity, Some(RunId::Attempt)) => {

@@ -65,7 +65,7 @@ impl Context {
             (Some(RunId::FollowUp(index)), _) => {
                 step.follow_ups.get(index).map(|run| plain_text(&run.caption)).unwrap_or_default()
             }
-            (Some(RunId::Dial(value) | RunId::Job(value)), Some(dial)) => {
+            (Some(RunId::Dial(value) | RunId::Flaw(value)), Some(dial)) => {
                 dial.values.get(value).map(|it| it.label.clone()).unwrap_or_default()
             }
             _ => String::new(),
@@ -116,7 +116,7 @@ impl Context {
         let mut playback = Playback::new(id, &timeline, notes, step, pacing);
         let (is_scripted, is_answer) = match id {
             RunId::Main => (step.has_script(), step.has_prediction()),
-            RunId::Dial(_) | RunId::Job(_) | RunId::FollowUp(_) => (true, true),
+            RunId::Dial(_) | RunId::Flaw(_) | RunId::FollowUp(_) => (true, true),
             RunId::Demonstration | RunId::QuizOpening | RunId::Quiz => (true, false),
             RunId::Preview | RunId::Attempt | RunId::Trial | RunId::Linked { .. } => (false, false),
         };

@@ -113,7 +113,7 @@ fn sequel(player: &Player) -> Option<Sequel> {
     let follow_up = |index| (index < player.cx.step().follow_ups.len()).then_some(Sequel::FollowUp(index));
     match player.run_id()? {
         _ if matches!(player.activity, Activity::Ordering(OrderingState::Unsolved)) => Some(Sequel::Order),
-        RunId::Dial(value) | RunId::Job(value) => {
+        RunId::Dial(value) | RunId::Flaw(value) => {
             let next = dial_order(&player.cx).into_iter().skip_while(|other| *other != value).nth(1);
             next.map(Sequel::Dial).or(follow_up(0))
         }

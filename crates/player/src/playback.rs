@@ -5,7 +5,7 @@ use std::sync::Arc;
 use faultline_catalog as catalog;
 use faultline_course::{Note, Step};
 use faultline_model::{Cast, Time};
-use faultline_scene::Scene;
+use faultline_scene::{Scene, Tone};
 use faultline_sim::{Action, ActionCounts, Intervention, Lookahead, Moment, Run, Timeline};
 
 use crate::pacing::{Advance, Pacing, Playhead, reading_ms};
@@ -21,6 +21,8 @@ const MAX_HIDDEN_EVENTS: u32 = 200;
 const MAX_MOVE_MS: f64 = 6_000.0;
 /// Long enough to see the last change of a run before the stage is divided.
 const COMPARISON_DELAY_MS: f64 = 900.0;
+/// Long enough to read the last banner of a run before the next one replaces it.
+const SEQUEL_DELAY_MS: f64 = 1_400.0;
 
 /// The origin of the run on the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,8 +33,8 @@ pub enum RunId {
     Preview,
     /// The run for the dial value with this index.
     Dial(usize),
-    /// The run in which the system with this repair, a dial value, fails to do its job. It follows that value's run.
-    Job(usize),
+    /// The run that shows the flaw of this repair, a dial value: another attack, or a failed job. It follows that value's run.
+    Flaw(usize),
     /// The follow-up run with this index.
     FollowUp(usize),
     /// The learner's attempt at the goals.
@@ -47,6 +49,22 @@ pub enum RunId {
     Quiz,
     /// A run from a link or a file. It `is_changed` if it departs from the step's own run.
     Linked { is_changed: bool },
+}
+
+/// The treatment of a run's last frame.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum Ending {
+    Plain,
+    /// Another run follows by itself, once there has been time to look.
+    Continued,
+    /// The frame decides a repair.
+    Verdict {
+        tone: Tone,
+        /// The repair's own banner. May be empty.
+        text: String,
+        /// The banner that the same moves led to without the repair. May be empty.
+        replaces: String,
+    },
 }
 
 /// The way in which time passes in a run.
@@ -100,6 +118,7 @@ pub struct Playback {
     pub(crate) unjudged: WatchReport,
     /// The final scene of an earlier run that stays beside this one.
     pub(crate) previous: Option<Arc<Scene>>,
+    pub(crate) ending: Ending,
     flow: TimeFlow,
     /// The last known cursor position.
     cursor: u32,
@@ -140,6 +159,7 @@ impl Playback {
             notes,
             unjudged: WatchReport::default(),
             previous: None,
+            ending: Ending::Plain,
             flow,
             cursor: timeline.cursor(),
         }
@@ -300,7 +320,8 @@ impl Playback {
                 return Motion::Finish;
             }
             self.animation.is_ending = true;
-            self.animation.hold_ms += self.comparison_delay_ms();
+            self.animation.hold_ms +=
+                if self.ending == Ending::Continued { SEQUEL_DELAY_MS } else { self.comparison_delay_ms() };
         }
         let Animation { playhead, hold_ms, is_ending, beat_end } = &mut self.animation;
         // Messages that share a beat all arrive before a note holds playback.

@@ -90,7 +90,8 @@ impl<'a> Question<'a> {
             (_, Screen::End) => Phase::Done,
             (_, Screen::Step(_)) => runner.phase(),
         };
-        let is_scripted = matches!(run.id, RunId::Dial(_) | RunId::Job(_) | RunId::FollowUp(_) | RunId::Quiz);
+        let is_scripted =
+            matches!(run.id, RunId::Dial(_) | RunId::Flaw(_) | RunId::FollowUp(_) | RunId::Quiz);
         let unfinished = tr!("This run has to play out as it is. You can change it once it’s over.");
         match phase {
             Phase::Predict => Some(tr!("Answer the question first. It’s about this run as it is.")),

@@ -212,6 +212,7 @@ pub fn closing_still(lesson: &Arc<Lesson>) -> Option<Still> {
         let Some(tone) = still.scene.banner.as_ref().map(|banner| banner.tone) else { continue };
         (still.staging.previous, still.scene.title) = (None, String::new());
         still.scene.notes.clear();
+        still.scene.banner.iter_mut().for_each(|banner| banner.replaces.clear());
         if tone == Tone::Good {
             return Some(still);
         }
@@ -271,6 +272,17 @@ impl Driver {
         driver.player.cx.reservations.is_disabled = true;
         driver.send(Navigation::Enter)?;
         driver.attempt(moves)?;
+        Ok(driver)
+    }
+
+    /// Opens a repair step for a learner who won the task before it with `attack`. Its stills can't be laid out.
+    pub fn after_attack(lesson: &Arc<Lesson>, step: usize, attack: &str) -> Result<Driver, PrepareError> {
+        let mut driver = Driver::unopened(lesson, step)?;
+        driver.player.cx.reservations.is_disabled = true;
+        for goal in &lesson.steps[step.saturating_sub(1)].goals {
+            driver.player.cx.runner.record_attack(&goal.id, attack.to_owned());
+        }
+        driver.send(Navigation::Enter)?;
         Ok(driver)
     }
 

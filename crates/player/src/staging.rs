@@ -1,5 +1,7 @@
 //! The lesson's contribution to the stage: the cast, the banner and the notes.
 
+use std::sync::Arc;
+
 use faultline_course::{Lesson, Note, NoteAnchor, OutcomeRule, Settings, Step};
 use faultline_model::{Cast, SystemVerdict};
 use faultline_scene::{self as scene, Banner, Clocks, Overlay, Scene, Staging, Tone, describe};
@@ -8,6 +10,7 @@ use faultline_sim::{Action, ActionCounts, AnyWorld, Moment, Timeline, WorldView,
 use crate::activity::TaskState;
 use crate::context::Context;
 use crate::pacing::Pacing;
+use crate::playback::Ending;
 use crate::prepare::{PreparedRun, prepare_step};
 use crate::runner::Phase;
 use crate::script::next_follow_up;
@@ -98,6 +101,12 @@ pub(crate) fn scene(staging: &Staging, view: &WorldView, timeline: &Timeline) ->
     describe(view, staging.casting.figure_in(timeline.world()), &staging.casting, &staging.overlay)
 }
 
+/// Returns the scene at the cursor under a title, for comparison with a later run.
+pub(crate) fn snapshot(cx: &Context, timeline: &Timeline, title: String) -> Arc<Scene> {
+    let view = labeled_view(&cx.lesson, cx.step_index(), timeline);
+    Arc::new(Scene { title, ..scene(&of_run(cx, None, timeline), &view, timeline) })
+}
+
 /// Returns the scene at the cursor without a banner, notes or handles.
 pub(crate) fn bare_scene(lesson: &Lesson, step: usize, timeline: &Timeline) -> Scene {
     scene(&of_step(lesson, step, false), &labeled_view(lesson, step, timeline), timeline)
@@ -134,8 +143,20 @@ fn annotate(
         overlay.banner = Some(Banner { tone, text, is_final, ..Banner::default() });
         overlay.outlines = nodes.into_iter().map(|node| (node, tone)).collect();
     }
-    // A job's run is shown only because it fails, so no part of it may look like a success.
-    if let (RunId::Job(_), Some(banner @ Banner { tone: Tone::Good, .. })) =
+    if is_at_end
+        && let Ending::Verdict { tone, text, replaces } = &playback.ending
+        && let Some(banner) = &mut overlay.banner
+    {
+        // An author's words never cover up harm.
+        let hides_harm = *tone == Tone::Good && banner.tone == Tone::Bad;
+        if !text.is_empty() && !hides_harm {
+            overlay.outlines.retain(|(_, outline)| outline == tone);
+            (banner.tone, banner.number, banner.text) = (*tone, String::new(), text.clone());
+        }
+        banner.replaces.clone_from(replaces);
+    }
+    // A counterexample is shown only because it fails, so no part of it may look like a success.
+    if let (RunId::Flaw(_), Some(banner @ Banner { tone: Tone::Good, .. })) =
         (playback.id, &mut overlay.banner)
     {
         banner.tone = Tone::Neutral;
@@ -153,7 +174,7 @@ pub(crate) fn banner(rule: &OutcomeRule, world: &dyn AnyWorld, is_final: bool) -
             text = text.replace(&placeholder, &observable.value);
         }
     }
-    Banner { tone: rule.tone, number, text, is_final, is_muted: false }
+    Banner { tone: rule.tone, number, text, is_final, ..Banner::default() }
 }
 
 /// Resolves the anchors of the notes with the given indexes, leaving out empty notes.

@@ -25,7 +25,7 @@ impl PlottedRun {
         let label = match run.id {
             RunId::Main => 0,
             RunId::FollowUp(index) => index + 1,
-            RunId::Dial(value) | RunId::Job(value) => value,
+            RunId::Dial(value) | RunId::Flaw(value) => value,
             RunId::Attempt => step.summary_labels.len().checked_sub(1)?,
             _ => return None,
         };

@@ -6,7 +6,7 @@ mod repair;
 mod search;
 mod solution;
 
-pub use self::par::{generate_variants, prove_par};
+pub use self::par::{generate_variants, prove_par, sample_wins};
 pub use self::referee::{Referee, Ruling};
-pub use self::repair::{Replay, prepare_attack, prepare_job, replay_attack};
+pub use self::repair::{Replay, prepare_attack, prepare_job, prepare_other_attack, replay_attack};
 pub use self::search::{Advice, Adviser, Inquiry, MAX_POSITIONS, solve};

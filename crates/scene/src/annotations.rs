@@ -98,12 +98,16 @@ pub(crate) fn items(layout: &Layout, scene: &Scene) -> Vec<Item> {
             _ => unplaced = unplaced.or(Some(note)),
         }
     }
+    let draw = |banner: &Banner, strip: Rect, in_panel: bool| {
+        let correction = correction_item(banner, strip).filter(|_| regions.panel.is_none());
+        correction.unwrap_or_else(|| banner_item(banner, strip, in_panel))
+    };
     let mut banner = scene.banner.as_ref();
     if let Some((bounds, banner)) = regions.banner.and_then(|bounds| Some((bounds, banner.take()?))) {
-        items.push(banner_item(banner, bounds, regions.panel.is_some()));
+        items.push(draw(banner, bounds, regions.panel.is_some()));
     }
     items.extend(regions.band.and_then(|band| match (banner, unplaced) {
-        (Some(banner), note) if banner.is_final || note.is_none() => Some(banner_item(banner, band, false)),
+        (Some(banner), note) if banner.is_final || note.is_none() => Some(draw(banner, band, false)),
         (_, note) => note.map(|note| band_note(note, scene, band)),
     }));
     items
@@ -161,6 +165,32 @@ fn band_note(note: &Note, scene: &Scene, band: Rect) -> Item {
 /// Returns the part of a phone's band that keeps clear of the screen's edges.
 fn in_band(band: Rect) -> Rect {
     rect(band.x + 4.0, band.y, band.width - 8.0, band.height - 3.0)
+}
+
+/// Draws an outcome under the worse one that it replaces. Returns `None` unless each fits on one line.
+fn correction_item(banner: &Banner, strip: Rect) -> Option<Item> {
+    let (box_class, text_class) = match banner.tone {
+        _ if banner.replaces.is_empty() => return None,
+        Tone::Good => ("outcome good", "good"),
+        Tone::Warn => ("outcome warn", "warn"),
+        Tone::Neutral | Tone::Bad => return None,
+    };
+    let (strip, padding) = if strip.x == 0.0 { (in_band(strip), 8.0) } else { (strip, 24.0) };
+    let (old_font, font, height) = match strip.height {
+        ..60.0 => (Font::regular(14.0), Font::bold(14.0), 42.0),
+        _ => (Font::regular(16.0), Font::bold(20.0), 60.0),
+    };
+    let label = banner.label();
+    let width = old_font.width(&banner.replaces).max(font.width(&label)) + 2.0 * padding;
+    if width > strip.width || height > strip.height {
+        return None;
+    }
+    let bounds = rect(strip.center().x - width / 2.0, strip.y, width, height);
+    let (mut pen, mut rest) = (Pen::default(), bounds.inflated(-3.0));
+    pen.rect(box_class, bounds, 14.0);
+    pen.text("bad struck", rest.take_top(old_font.line_height()), Align::Center, old_font, &banner.replaces);
+    pen.text(text_class, rest, Align::Center, font, &label);
+    Some(Item::fixed(Key::Banner, "banner", bounds, pen, label))
 }
 
 /// Draws the banner in `strip` as a pill. A long text shrinks, then wraps, and at last makes the pill taller.
@@ -221,5 +251,5 @@ fn banner_item(banner: &Banner, strip: Rect, in_panel: bool) -> Item {
         );
     }
     pen.paragraph(text_class, rest, Align::Left, font, &banner.text);
-    Item::fixed(Key::Banner, "banner", bounds, pen, join(" ", &[&banner.number, &banner.text]))
+    Item::fixed(Key::Banner, "banner", bounds, pen, banner.label())
 }

@@ -95,6 +95,16 @@ pub struct Banner {
     /// Whether to draw the icon without the tone's color. Green would tell a learner who failed to break the
     /// system that they had succeeded.
     pub is_muted: bool,
+    /// The outcome of the same run before a repair, which may be empty. If that run isn't on the stage too, it's drawn
+    /// struck through above the text.
+    pub replaces: String,
+}
+
+impl Banner {
+    /// Returns the number and the text as one phrase.
+    pub fn label(&self) -> String {
+        crate::describe::join(" ", &[&self.number, &self.text])
+    }
 }
 
 /// A remark by a node, or about a link.

@@ -64,7 +64,7 @@ fn taught_settings(lesson: &Lesson, protocol: &str) -> Vec<Vec<Setting>> {
 fn accepted_settings(dial: &Dial) -> impl Iterator<Item = Vec<Setting>> {
     let accepted = (0..dial.values.len()).filter(|value| dial.feedback_for(*value).is_none());
     accepted.filter_map(|value| match &dial.repairs {
-        Some(repairs) => Some(repairs.options.get(value)?.0.set.clone()),
+        Some(repairs) => Some(repairs.options.get(value)?.settings.set.clone()),
         None => Some(dial.scene_at(value)?.settings.set),
     })
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultline_course::{Lesson, RepairOutcome, Step};
+use faultline_course::{Lesson, Repair, RepairOutcome, Step};
 use faultline_player::rehearsal::attempt;
 use faultline_player::still_staging;
 use faultline_player::task::{
@@ -109,7 +109,9 @@ pub(super) fn check_step(lesson: &Arc<Lesson>, index: usize, report: &mut Report
             check_consequences(lesson, index),
         );
     }
-    for (option, (_, claim)) in step.repairs().iter().flat_map(|repairs| repairs.options.iter().enumerate()) {
+    for (option, Repair { outcome: claim, .. }) in
+        step.repairs().iter().flat_map(|repairs| repairs.options.iter().enumerate())
+    {
         let result =
             repair_outcome(lesson, index, option).and_then(|(outcome, detail)| match outcome == *claim {
                 true => Ok(format!("{outcome:?}{detail}")),

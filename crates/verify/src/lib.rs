@@ -30,6 +30,7 @@ mod terms;
 mod text;
 mod text_fit;
 pub mod transcript;
+mod verdicts;
 
 use std::fmt;
 use std::str::FromStr;
@@ -62,6 +63,8 @@ pub enum LessonCheck {
     FramesAreLegible,
     /// Every run ends with a banner whose color agrees with the run.
     OutcomesAreShown,
+    /// The last frame of each repair and dial value agrees with its verdict, whichever attack the learner used.
+    AnswersMatchPictures,
     /// Neither doing nothing nor always taking the first move meets a goal.
     TasksNeedThought,
     /// Every dare, and every task with several conditions, names them briefly.
@@ -109,6 +112,7 @@ impl LessonCheck {
         LessonCheck::RunsAreWatchable,
         LessonCheck::FramesAreLegible,
         LessonCheck::OutcomesAreShown,
+        LessonCheck::AnswersMatchPictures,
         LessonCheck::TasksNeedThought,
         LessonCheck::ConditionsAreNamed,
         LessonCheck::DaresAreIndependent,
@@ -149,6 +153,7 @@ impl LessonCheck {
             LessonCheck::RunsAreWatchable => "notes appear and runs are easy to follow",
             LessonCheck::FramesAreLegible => "frames have no layout defects",
             LessonCheck::OutcomesAreShown => "every run ends with a banner that agrees with it",
+            LessonCheck::AnswersMatchPictures => "right answers look right, and wrong ones look wrong",
             LessonCheck::TasksNeedThought => "tasks can't be won without thought",
             LessonCheck::ConditionsAreNamed => "goals name their conditions",
             LessonCheck::DaresAreIndependent => "each dare takes its own idea, at any time",
@@ -319,6 +324,7 @@ enum Task {
     Quiz(usize),
     Searches(usize),
     FirstMoves(usize),
+    Verdicts(usize),
     RandomPlay(usize),
     ImpatientPlay(usize),
     Dares(usize),
@@ -335,6 +341,7 @@ impl Task {
             LessonCheck::FirstMovesAreFair => matches!(self, Task::FirstMoves(_)),
             LessonCheck::TextFits => matches!(self, Task::Step(_)),
             LessonCheck::DaresAreIndependent => matches!(self, Task::Dares(_)),
+            LessonCheck::AnswersMatchPictures => matches!(self, Task::Verdicts(_)),
             LessonCheck::FixesHold => matches!(self, Task::Searches(_)),
             LessonCheck::GoalsCanBeReached | LessonCheck::RunsAreWatchable => {
                 !matches!(self, Task::RandomPlay(_) | Task::Dares(_))
@@ -370,6 +377,7 @@ impl Checker {
                 Task::RandomPlay(it),
                 Task::ImpatientPlay(it),
                 Task::Dares(it),
+                Task::Verdicts(it),
             ]
         }));
         let tasks = tasks.chain((0..lesson.quiz.len()).map(Task::Quiz)).chain([Task::Text]).collect();
@@ -396,6 +404,7 @@ impl Checker {
                     | Task::RandomPlay(_)
                     | Task::ImpatientPlay(_)
                     | Task::Dares(_)
+                    | Task::Verdicts(_)
             )
         });
         for (index, step) in self.lesson.steps.iter().enumerate() {
@@ -449,6 +458,7 @@ impl Checker {
             Task::Run(run) => runs[run].step == Some(index),
             Task::Step(step)
             | Task::Searches(step)
+            | Task::Verdicts(step)
             | Task::FirstMoves(step)
             | Task::RandomPlay(step)
             | Task::ImpatientPlay(step)
@@ -485,6 +495,7 @@ impl Checker {
                 assumptions::check_question(lesson, question, report);
             }
             Some(Task::Searches(step)) => interaction::check_step(lesson, step, report),
+            Some(Task::Verdicts(step)) => verdicts::check_step(lesson, step, report),
             Some(Task::RandomPlay(step)) => interaction::check_play(lesson, step, *play_percent, report),
             Some(Task::FirstMoves(step)) => first_moves::check(lesson, step, report),
             Some(Task::ImpatientPlay(step) | Task::Dares(step)) => {

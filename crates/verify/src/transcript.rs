@@ -302,6 +302,9 @@ impl<'l> Transcriber<'l> {
                 LineKind::Feedback,
                 dial.feedback_for(index).filter(|_| !meets_goal).unwrap_or_default(),
             );
+            if let Some(repairs) = &dial.repairs {
+                self.add_text(LineKind::Feedback, &repairs.options[index].why);
+            }
         }
         self.add_text(LineKind::Right, &dial.no_solution_label);
     }

@@ -397,7 +397,7 @@ fn drop_marker(timeline: &Timeline, number: u32) -> Option<DropMarker> {
 fn banner(tone: Tone, text: &str) -> Banner {
     // An error in the code has a long explanation, which the card below the stage shows.
     let text = text.split(". ").next().unwrap_or_default();
-    Banner { tone, number: String::new(), text: text.replace('`', ""), is_final: true, is_muted: false }
+    Banner { tone, text: text.replace('`', ""), is_final: true, ..Banner::default() }
 }
 
 /// Returns the room for the start of a run and a banner, so that the picture holds still while it plays.

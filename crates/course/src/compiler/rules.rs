@@ -7,8 +7,8 @@ use super::form::{ControlForm, PlaygroundForm, RepairForm, RequestForm, TaskForm
 use super::lower::BlockContext;
 use super::resolve::Name;
 use crate::{
-    ClientRequest, Control, Dial, DialFeedback, LabeledValue, Lesson, Playground, Repairs, Rules, Settings,
-    Stage, TimerHandle,
+    ClientRequest, Control, Dial, DialFeedback, LabeledValue, Lesson, Playground, Repair, Repairs, Rules,
+    Settings, Stage, TimerHandle,
 };
 
 const MAX_CONTROLS: usize = 3;
@@ -137,7 +137,13 @@ impl BlockContext<'_> {
         for option in form.options {
             dial.feedback.extend(option.says.map(|text| DialFeedback { label: option.text.clone(), text }));
             dial.values.push(LabeledValue { label: option.text, value: String::new() });
-            repairs.options.push((Settings { set: option.set.0, ..Settings::default() }, option.outcome));
+            repairs.options.push(Repair {
+                settings: Settings { set: option.set.0, ..Settings::default() },
+                outcome: option.outcome,
+                why: option.why,
+                banner: option.banner,
+                attack: option.attack,
+            });
         }
         Ok(Dial { repairs: Some(repairs), ..dial })
     }

@@ -26,8 +26,9 @@ use crate::{Labels, glossary};
 const VALUE_CONTEXT: &str = "value";
 
 /// The keys of a lesson's JSON under which value entries apply.
-const VALUE_KEYS: [&str; 22] = [
+const VALUE_KEYS: [&str; 23] = [
     "at",
+    "attack",
     "before",
     "by",
     "goal",
@@ -467,7 +468,13 @@ impl<'t> Translator<'t> {
         }
         dial.feedback.iter_mut().for_each(|feedback| self.text(&mut feedback.text));
         self.text(&mut dial.no_solution_label);
-        dial.repairs.iter_mut().for_each(|repairs| self.text(&mut repairs.job_caption));
+        if let Some(repairs) = &mut dial.repairs {
+            self.text(&mut repairs.job_caption);
+            for repair in &mut repairs.options {
+                self.text(&mut repair.why);
+                self.text(&mut repair.banner);
+            }
+        }
         self.scene(&mut dial.scene);
     }
 }

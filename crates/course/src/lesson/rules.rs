@@ -135,8 +135,7 @@ impl Control {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Repairs {
-    /// The knobs that each repair sets, and the outcome that its text claims.
-    pub options: Vec<(Settings, RepairOutcome)>,
+    pub options: Vec<Repair>,
     /// The caption of the run that tests whether the system still does its job.
     #[serde(rename = "about")]
     pub job_caption: String,
@@ -145,6 +144,24 @@ pub struct Repairs {
     pub job: String,
     /// Replaces the task's budget in the search for other attacks, unless it's empty.
     pub budget: Vec<(FaultMove, u8)>,
+}
+
+/// A change to the system that the learner has just attacked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Repair {
+    /// The knobs that it sets.
+    pub settings: Settings,
+    /// The outcome that its text claims.
+    pub outcome: RepairOutcome,
+    /// The reason why it works. Empty unless it completes the step.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub why: String,
+    /// The banner of its last frame. If empty, the step's own rules decide.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub banner: String,
+    /// The moves that break it, one per line. Empty if the task's solution does, or if nothing does.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub attack: String,
 }
 
 /// The outcome of an attack on a repair.
@@ -224,7 +241,7 @@ impl Lesson {
     pub fn with_repair(&self, index: usize, option: usize) -> Option<Lesson> {
         let (task, step) = (self.steps.get(index.checked_sub(1)?)?, self.steps.get(index)?);
         let (repairs, stage) = (step.repairs()?, step.stage.clone()?);
-        let settings = stage.settings.with(&repairs.options.get(option)?.0);
+        let settings = stage.settings.with(&repairs.options.get(option)?.settings);
         let (mut rules, mut goals) = (task.task.clone(), task.goals.clone());
         if !repairs.budget.is_empty() {
             rules.as_mut()?.budget.clone_from(&repairs.budget);

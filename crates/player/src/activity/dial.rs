@@ -48,7 +48,8 @@ impl DialState {
         self.value.is_some_and(|value| !self.is_baseline(value))
     }
 
-    pub(crate) fn meets_goal(&self) -> bool {
+    /// Returns `true` if the selected value meets the goal, even before the learner has seen that.
+    pub fn meets_goal(&self) -> bool {
         self.meets_goal
     }
 
@@ -97,10 +98,10 @@ impl DialState {
 
     pub(super) fn primary_action(&self, run: &Playback, is_playing: bool) -> Option<PrimaryAction> {
         match run.id {
-            RunId::Dial(_) | RunId::Job(_) if run.has_finished => {
+            RunId::Dial(_) | RunId::Flaw(_) if run.has_finished => {
                 self.dial.buttons.then_some(PrimaryAction::TryAnother)
             }
-            RunId::Dial(_) | RunId::Job(_) if !is_playing => Some(PrimaryAction::Watch),
+            RunId::Dial(_) | RunId::Flaw(_) if !is_playing => Some(PrimaryAction::Watch),
             _ => None,
         }
     }
@@ -160,11 +161,19 @@ impl DialState {
     }
 
     /// Puts the run of a value on the stage, beside the last one that failed.
-    pub(super) fn select(&mut self, value: usize, run: PreparedRun, meets_goal: bool, cx: &mut Context) {
+    pub(super) fn select<'c>(
+        &mut self,
+        value: usize,
+        run: PreparedRun,
+        meets_goal: bool,
+        cx: &'c mut Context,
+    ) -> &'c mut Playback {
         (self.value, self.meets_goal) = (Some(value), meets_goal);
         let has_same_cast = cx.run.as_ref().is_some_and(|it| it.cast == *run.timeline.world().cast());
         let failure = self.last_failure.clone().filter(|(failed, _)| *failed != value && has_same_cast);
-        cx.load(RunId::Dial(value), run).previous = failure.map(|(_, scene)| scene);
+        let playback = cx.load(RunId::Dial(value), run);
+        playback.previous = failure.map(|(_, scene)| scene);
+        playback
     }
 
     /// Selects a value that has met the goal, if there is one, without loading its run.
@@ -183,6 +192,11 @@ impl DialState {
         }
     }
 
+    /// Takes back the result of a value, until its run has been seen again.
+    pub(super) fn forget(&mut self, value: usize) {
+        self.results[value] = None;
+    }
+
     /// Gives the verdict on a value whose run has ended. A slider that has been solved is only explored.
     pub(super) fn judge(&mut self, value: usize, cx: &mut Context, timeline: &Timeline) {
         if !self.dial.buttons && cx.runner.phase() != Phase::Adjust {
@@ -194,10 +208,8 @@ impl DialState {
         }
         // A chart already keeps the earlier runs, and takes the room for a second picture.
         if self.dial.buttons && cx.step().chart.is_none() {
-            let view = staging::labeled_view(&cx.lesson, cx.step_index(), timeline);
-            let mut scene = staging::scene(&staging::of_run(cx, None, timeline), &view, timeline);
-            scene.title = tr!("Earlier try: {choice}", choice = cx.caption());
-            self.last_failure = Some((value, Arc::new(scene)));
+            let title = tr!("Earlier try: {choice}", choice = cx.caption());
+            self.last_failure = Some((value, staging::snapshot(cx, timeline, title)));
         }
         if let Some(feedback) = self.feedback(value, cx.runner.phase()) {
             cx.show(Feedback::Verdict(feedback.to_owned()));

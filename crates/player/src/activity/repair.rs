@@ -1,47 +1,53 @@
-//! A choice among repairs. Each faces the learner's own attack from the task before, and then the search.
+//! A choice among repairs. Each faces the learner's own attack from the task before, and is judged only once the stage
+//! has shown the evidence.
+//!
+//! A wrong repair that stops that attack goes on to a counterexample: another attack, or a job that the system can no
+//! longer do. The right one ends beside the harm that it prevents, and the search proves it.
 
 use std::sync::Arc;
 
 use faultline_course::{Dial, Inline, RepairOutcome, plain_text};
 use faultline_i18n::tr;
+use faultline_scene::{Banner, Scene, Tone};
 use faultline_sim::Timeline;
 
 use super::{DialState, TaskState};
 use crate::context::Context;
+use crate::playback::Ending;
 use crate::prepare::PreparedRun;
-use crate::task::{Inquiry, Replay, prepare_attack, prepare_job, replay_attack};
-use crate::{Command, DialInput, Feedback, Input, Question, Result, RunId};
+use crate::task::{Inquiry, Replay, prepare_attack, prepare_job, prepare_other_attack, replay_attack};
+use crate::{Command, DialInput, Feedback, Input, Question, Result, RunId, staging};
 
-/// The screen time for taking in the start of the run that tests a repaired system's job.
-const JOB_LEAD_IN_MS: f64 = 1_800.0;
-
-/// A repair that the learner has tried.
-#[derive(Clone)]
-struct TriedRepair {
-    /// The outcome, as far as it's known. Only the search turns [`RepairOutcome::Unproven`] into anything else.
-    outcome: RepairOutcome,
-    /// The labels of the attack's moves that no longer applied.
-    skipped: Vec<String>,
-}
+/// The screen time for taking in the start of a counterexample.
+const LEAD_IN_MS: f64 = 1_800.0;
 
 /// The repairs that the learner has tried. Options are given by index.
 #[derive(Clone)]
 pub struct RepairState {
     pub(crate) choice: DialState,
-    tried: Vec<Option<TriedRepair>>,
+    /// The outcome of each option that has been chosen, whether or not it has been seen yet. Only the search turns
+    /// [`RepairOutcome::Unproven`] into anything else.
+    outcomes: Vec<Option<RepairOutcome>>,
+    /// The last frame of the learner's attack on the unrepaired system.
+    harm: Option<Arc<Scene>>,
     /// The learner's attempt to break the selected repair by hand.
     pub(super) attack: Option<TaskState>,
 }
 
 impl RepairState {
     pub(super) fn new(dial: &Dial) -> RepairState {
-        RepairState { choice: DialState::new(dial), tried: vec![None; dial.values.len()], attack: None }
+        RepairState {
+            choice: DialState::new(dial),
+            outcomes: vec![None; dial.values.len()],
+            harm: None,
+            attack: None,
+        }
     }
 
-    /// Returns the outcome of a repair, once the attack on it has been seen.
+    /// Returns the outcome of a repair, once the stage has shown it.
     pub fn outcome(&self, option: usize) -> Option<RepairOutcome> {
         self.choice.result(option)?;
-        Some(self.tried[option].as_ref()?.outcome)
+        self.outcomes[option]
     }
 
     /// Returns `true` if the learner can attack `run` by hand, which they can once the search has found no attack on it.
@@ -49,44 +55,56 @@ impl RepairState {
         matches!(run, RunId::Dial(option) if self.outcome(option) == Some(RepairOutcome::Fixed))
     }
 
-    /// Returns the words under a repair: what is being replayed, and afterward what happened and why. `run` is on the stage.
+    /// Returns the words under a repair: what is being played, and afterward the verdict, the reason and any proof. `run` is
+    /// on the stage.
     pub fn report(&self, option: usize, run: RunId) -> Option<Vec<Inline>> {
-        let (dial, tried) = (&self.choice.dial, self.tried.get(option)?.as_ref()?);
-        let Some(outcome) = self.outcome(option) else {
-            let text = match tried.outcome == RepairOutcome::AnotherAttack && !self.choice.meets_goal() {
-                true => tr!("That stops your attack. Here’s another…"),
-                false => tr!("Replaying your attack…"),
-            };
-            return (run == RunId::Dial(option)).then(|| vec![Inline::Text(text.to_owned())]);
-        };
+        let text = |text: &str| vec![Inline::Text(text.to_owned())];
+        let Some(outcome) = self.outcome(option) else { return Some(text(&self.caption(option, run)?)) };
+        let dial = &self.choice.dial;
+        let objection = dial.feedback_for(option);
         let heading = match outcome {
             RepairOutcome::StillWorks => tr!("Your attack still works."),
             RepairOutcome::Useless => tr!("That stops your attack, but breaks something else."),
-            RepairOutcome::AnotherAttack => tr!("That stops your attack, but there’s another."),
+            RepairOutcome::AnotherAttack if objection.is_some() => tr!("Another attack still works."),
             RepairOutcome::Fixed => tr!("Fixed."),
-            RepairOutcome::Unproven => tr!("That stops your attack."),
+            RepairOutcome::AnotherAttack | RepairOutcome::Unproven => tr!("That stops your attack."),
         };
-        let mut sentences = vec![String::new()];
-        if outcome == RepairOutcome::Useless {
-            sentences.push(dial.repairs.as_ref()?.job_caption.clone());
-        }
-        sentences.extend(dial.feedback_for(option).map(str::to_owned));
+        let reason = objection.unwrap_or(&dial.repairs.as_ref()?.options[option].why);
+        let mut report = vec![Inline::Strong(text(heading)), Inline::Text(format!(" {reason} "))];
         if outcome == RepairOutcome::Fixed {
-            sentences
-                .push(tr!("Faultline tried every sequence of these moves, and found no attack.").to_owned());
+            report.push(Inline::Emphasis(text(tr!("No attack with these moves works now."))));
         }
-        // After a useless repair, the stage shows its job instead of the attack.
-        if !tried.skipped.is_empty() && outcome != RepairOutcome::Useless {
-            let moves = tried.skipped.join("; ");
-            sentences.push(tr!("Moves that no longer applied: {moves}."));
+        Some(report)
+    }
+
+    /// Says what is being played, if `run` is one of this option's.
+    fn caption(&self, option: usize, run: RunId) -> Option<String> {
+        if run == RunId::Dial(option) {
+            return Some(tr!("Replaying your attack…").to_owned());
         }
-        Some(vec![Inline::Strong(vec![Inline::Text(heading.to_owned())]), Inline::Text(sentences.join(" "))])
+        let next = match (*self.outcomes.get(option)?)? {
+            RepairOutcome::Useless => self.choice.dial.repairs.as_ref()?.job_caption.as_str(),
+            _ => tr!("Now watch a different one…"),
+        };
+        (run == RunId::Flaw(option)).then(|| format!("{} {next}", tr!("That stops your attack.")))
+    }
+
+    /// Puts the end of the learner's attack on the stage, as the problem to repair.
+    pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
+        let (run, _) = prepare_attack(&cx.lesson, cx.step_index(), winning_moves(cx))?;
+        let (mut playback, mut timeline) =
+            cx.plan(RunId::Preview, PreparedRun { outcome: None, notes: vec![], ..run });
+        timeline.seek(timeline.len());
+        playback.watcher.observe(&timeline);
+        cx.put_on_stage(playback, timeline.copy_until(timeline.len()));
+        self.harm = Some(staging::snapshot(cx, &timeline, tr!("Before the repair").to_owned()));
+        Ok(())
     }
 
     /// Asks the search for another attack on the repair on the stage, if it has stopped the learner's.
     pub(super) fn inquiry(&self, cx: &Context) -> Option<Inquiry> {
         let RunId::Dial(option) = cx.run_id()? else { return None };
-        let is_open = self.tried.get(option)?.as_ref()?.outcome == RepairOutcome::Unproven;
+        let is_open = *self.outcomes.get(option)? == Some(RepairOutcome::Unproven);
         is_open.then_some(Inquiry { step: cx.step_index(), repair: Some(option), moves: vec![] })
     }
 
@@ -98,8 +116,8 @@ impl RepairState {
             }
             Input::Dial(DialInput::AttackRepair) => self.begin_attack(cx)?,
             Input::Advise(inquiry, advice) if self.inquiry(cx).as_ref() == Some(&inquiry) => {
-                if let Some(tried) = inquiry.repair.and_then(|option| self.tried[option].as_mut()) {
-                    tried.outcome = advice.repair_outcome();
+                if let Some(option) = inquiry.repair {
+                    self.outcomes[option] = Some(advice.repair_outcome());
                 }
             }
             input => return self.attack.as_mut().map_or(Ok(()), |attack| attack.update(input, cx, timeline)),
@@ -111,50 +129,67 @@ impl RepairState {
     pub(crate) fn load(&mut self, option: usize, cx: &mut Context) -> Result {
         self.attack = None;
         cx.stage_lesson(cx.runner.lesson().clone());
-        let (lesson, step) = (&cx.lesson, cx.step_index());
-        let is_accepted = self.choice.dial.feedback_for(option).is_none();
-        let Replay { mut run, succeeds, mut skipped } =
-            replay_attack(lesson, step, option, winning_moves(cx))?;
-        let mut outcome = match succeeds {
-            true => RepairOutcome::StillWorks,
-            false if prepare_job(lesson, step, option)?.is_some() => RepairOutcome::Useless,
-            false => RepairOutcome::Unproven,
+        let Replay { run, succeeds } = replay_attack(&cx.lesson, cx.step_index(), option, winning_moves(cx))?;
+        let (outcome, ending) = if succeeds {
+            (RepairOutcome::StillWorks, Ending::Plain)
+        } else if let Some((outcome, _)) = self.counterexample(option, cx)? {
+            // A mark from an earlier try would contradict the first of the two runs.
+            self.choice.forget(option);
+            (outcome, Ending::Continued)
+        } else {
+            (RepairOutcome::Unproven, self.ending(option, Tone::Good))
         };
-        // A wrong repair may happen to stop the learner's attack. Then the author's shows what is wrong with it.
-        if outcome == RepairOutcome::Unproven && !is_accepted {
-            let other = replay_attack(lesson, step, option, "")?;
-            if other.succeeds {
-                (run, skipped, outcome) = (other.run, vec![], RepairOutcome::AnotherAttack);
-            }
-        }
-        skipped.dedup();
-
-        self.tried[option].get_or_insert(TriedRepair { outcome, skipped });
-        self.choice.select(option, run, is_accepted, cx);
+        self.outcomes[option].get_or_insert(outcome);
+        let is_right = outcome == RepairOutcome::Unproven && self.choice.dial.feedback_for(option).is_none();
+        // Two pictures share one layout, so they need the same machines.
+        let machines = staging::bare_scene(&cx.lesson, cx.step_index(), &run.timeline).nodes.len();
+        let playback = self.choice.select(option, run, is_right, cx);
+        playback.previous = self.harm.clone().filter(|harm| is_right && harm.nodes.len() == machines);
+        playback.ending = ending;
         Ok(())
     }
 
-    /// Gives the verdict on a repair whose run has ended.
-    ///
-    /// A useless repair goes on to the run in which the system doesn't do its job. Its verdict comes before that run too, so
-    /// that nobody takes the failed attack for a success and moves on.
+    /// Returns the run that shows what is wrong with a repair that has stopped the learner's attack.
+    fn counterexample(&self, option: usize, cx: &Context) -> Result<Option<(RepairOutcome, PreparedRun)>> {
+        let (lesson, step) = (&cx.lesson, cx.step_index());
+        if let Some(job) = prepare_job(lesson, step, option)? {
+            return Ok(Some((RepairOutcome::Useless, job)));
+        }
+        // If the accepted repair has a flaw, finding it is the learner's next task.
+        if self.choice.dial.feedback_for(option).is_none() {
+            return Ok(None);
+        }
+        Ok(prepare_other_attack(lesson, step, option)?.map(|run| (RepairOutcome::AnotherAttack, run)))
+    }
+
+    /// Returns the ending of the run that decides an option.
+    fn ending(&self, option: usize, tone: Tone) -> Ending {
+        let text = self.choice.dial.repairs.as_ref().map(|repairs| repairs.options[option].banner.clone());
+        let harm = self.harm.as_ref().and_then(|scene| scene.banner.as_ref()).filter(|_| tone == Tone::Good);
+        Ending::Verdict {
+            tone,
+            text: text.unwrap_or_default(),
+            replaces: harm.map(Banner::label).unwrap_or_default(),
+        }
+    }
+
+    /// Gives the verdict on a repair whose run has ended, or goes on to its counterexample.
     pub(super) fn judge(&mut self, option: usize, cx: &mut Context) -> Result {
-        let is_useless = self.tried[option].as_ref().is_some_and(|it| it.outcome == RepairOutcome::Useless);
-        let is_right = self.choice.meets_goal() && !is_useless;
+        if cx.run.as_ref().is_some_and(|run| run.ending == Ending::Continued)
+            && let Some((_, run)) = self.counterexample(option, cx)?
+        {
+            let playback = cx.load(RunId::Flaw(option), run);
+            playback.ending = self.ending(option, Tone::Bad);
+            playback.hold(LEAD_IN_MS);
+            cx.show(Feedback::Announcement(self.caption(option, RunId::Flaw(option)).unwrap_or_default()));
+            cx.commands.push(Command::Play);
+            return Ok(());
+        }
+        let is_right = self.choice.meets_goal();
         self.choice.record(option, is_right, cx);
         let report = self.report(option, RunId::Dial(option)).unwrap_or_default();
-        if is_right {
-            cx.show(Feedback::Verdict(Question { cx }.verdict(Some(&report))));
-        } else if is_useless
-            && cx.run_id() == Some(RunId::Dial(option))
-            && let Some(job) = prepare_job(&cx.lesson, cx.step_index(), option)?
-        {
-            cx.load(RunId::Job(option), job).hold(JOB_LEAD_IN_MS);
-            cx.show(Feedback::Announcement(plain_text(&report)));
-            cx.commands.push(Command::Play);
-        } else {
-            cx.show(Feedback::Verdict(plain_text(&report)));
-        }
+        let verdict = if is_right { Question { cx }.verdict(Some(&report)) } else { plain_text(&report) };
+        cx.show(Feedback::Verdict(verdict));
         Ok(())
     }
 
@@ -167,14 +202,6 @@ impl RepairState {
         self.attack = cx.step().task.as_ref().map(|rules| TaskState::new(rules, None));
         self.attack.as_mut().map_or(Ok(()), |attack| attack.begin(cx))
     }
-}
-
-/// Puts the end of the learner's attack on the stage, as the problem to repair.
-pub(super) fn show_attack(cx: &mut Context) -> Result {
-    let (mut run, _) = prepare_attack(&cx.lesson, cx.step_index(), winning_moves(cx))?;
-    run.timeline.seek(run.timeline.len());
-    cx.load(RunId::Preview, PreparedRun { outcome: None, notes: vec![], ..run });
-    Ok(())
 }
 
 /// Returns the learner's winning moves in the task before this step, one per line. Empty if there are none.

@@ -44,7 +44,7 @@ struct Node {
     is_goal_under_way: bool,
 }
 
-/// Every position of a puzzle's task. The start is node 0.
+/// Every position of a task. The start is node 0.
 struct Graph {
     task: Task,
     nodes: Vec<Node>,
@@ -53,8 +53,8 @@ struct Graph {
 }
 
 impl Graph {
-    fn new(puzzle: &Lesson) -> Result<Graph, String> {
-        let task = Task::new(puzzle, 0, None).ok_or("the task can't be set up")?;
+    fn new(lesson: &Lesson, step: usize) -> Result<Graph, String> {
+        let task = Task::new(lesson, step, None).ok_or("the task can't be set up")?;
         let (mut search, mut nodes) = (Search::default(), vec![Node::default()]);
         search.advance(&task, usize::MAX, &mut |transition| {
             let Transition { from, to, chosen, before, is_goal_under_way } = transition;
@@ -264,7 +264,7 @@ impl fmt::Display for Proof {
 
 /// Searches all of a puzzle's positions, and checks its par and its variants against them.
 pub fn prove_par(lesson: &Lesson) -> Result<Proof, String> {
-    let (puzzle, graph) = (lesson.puzzle.as_ref().ok_or("this isn't a puzzle")?, Graph::new(lesson)?);
+    let (puzzle, graph) = (lesson.puzzle.as_ref().ok_or("this isn't a puzzle")?, Graph::new(lesson, 0)?);
     let par = graph.nodes[0].distance.ok_or("no sequence of moves wins")?;
     if par != puzzle.par as usize {
         return Err(format!("the par is {par}, not {}: [{}]", puzzle.par, graph.shortest_win("").join("; ")));
@@ -284,7 +284,7 @@ pub fn prove_par(lesson: &Lesson) -> Result<Proof, String> {
 ///
 /// Fails with an explanation if the task has too many positions to search, or too few to choose from.
 pub fn generate_variants(puzzle: &Lesson) -> Result<Vec<Variant>, String> {
-    let graph = Graph::new(puzzle)?;
+    let graph = Graph::new(puzzle, 0)?;
     let (par, shapes) = (graph.nodes[0].distance.ok_or("no sequence of moves wins")?, graph.shapes());
     let (mut most, mut most_shapes) = (0, 0);
     for lowest in [par.saturating_sub(1), par.saturating_sub(PAR_SPREAD)] {
@@ -318,4 +318,17 @@ pub fn generate_variants(puzzle: &Lesson) -> Result<Vec<Variant>, String> {
          different moves; {VARIANT_COUNT} are required, so allow more ways to win and more detours",
         graph.nodes.len()
     ))
+}
+
+/// Returns up to `count` ways to win the task at `step`, from short to long, each with one move per line. No two end in the
+/// same position.
+///
+/// # Errors
+///
+/// Fails if the task can't be searched to the end.
+pub fn sample_wins(lesson: &Lesson, step: usize, count: usize) -> Result<Vec<String>, String> {
+    let graph = Graph::new(lesson, step)?;
+    let wins: Vec<usize> = (0..graph.nodes.len()).filter(|&it| graph.nodes[it].distance == Some(0)).collect();
+    let count = count.min(wins.len());
+    Ok((0..count).map(|index| graph.opening(wins[index * wins.len() / count]).join("\n")).collect())
 }

@@ -332,8 +332,8 @@ pub fn solve(lesson: &Lesson) -> Vec<u8> {
     let mut adviser = Adviser::default();
     for (step, content) in lesson.steps.iter().enumerate() {
         let repairs = content.repairs().into_iter().flat_map(|repairs| repairs.options.iter().enumerate());
-        let open =
-            repairs.filter(|(_, it)| !matches!(it.1, RepairOutcome::StillWorks | RepairOutcome::Useless));
+        let open = repairs
+            .filter(|(_, it)| !matches!(it.outcome, RepairOutcome::StillWorks | RepairOutcome::Useless));
         for repair in [None].into_iter().chain(open.map(|(option, _)| Some(option))) {
             adviser.advise(lesson, &Inquiry { step, repair, moves: vec![] }, usize::MAX);
         }

@@ -213,7 +213,10 @@ fn repairs_face_the_learners_own_attack() {
         driver.consult(&mut adviser);
         assert_eq!(driver.repair().outcome(option), Some(outcome));
     }
-    assert!(plain_text(&driver.repair().report(1, RunId::Dial(1)).unwrap()).contains("found no attack"));
+    assert!(
+        plain_text(&driver.repair().report(1, RunId::Dial(1)).unwrap())
+            .contains("Fixed. S3 remembers. No attack")
+    );
     assert_eq!(driver.primary(), Some(PrimaryAction::Next));
 
     driver.act(DialInput::AttackRepair);
@@ -222,19 +225,44 @@ fn repairs_face_the_learners_own_attack() {
 }
 
 #[test]
-fn useless_repair_is_judged_before_its_job_plays() {
+fn useless_repair_is_judged_only_once_its_job_has_failed() {
     let mut driver = open(0);
     DETOUR.into_iter().for_each(|key| driver.make(key));
     driver.send(Navigation::Next).unwrap();
     driver.send(DialInput::Choose(2)).unwrap();
     for _ in 0..100 {
-        if driver.player.run_id() != Some(RunId::Job(2)) {
+        if driver.player.run_id() != Some(RunId::Flaw(2)) {
             driver.wait(1);
         }
     }
-    assert_eq!(driver.repair().outcome(2), Some(RepairOutcome::Useless));
-    driver.act(DialInput::Choose(1));
-    assert_eq!(driver.dial().result(2), Some(false));
+    assert_eq!((driver.player.run_id(), driver.dial().mark(2)), (Some(RunId::Flaw(2)), None));
+    driver.play_out().unwrap();
+    assert_eq!(
+        (driver.repair().outcome(2), driver.dial().mark(2)),
+        (Some(RepairOutcome::Useless), Some(false))
+    );
+    driver.send(DialInput::Choose(2)).unwrap();
+    assert_eq!(driver.dial().mark(2), None);
+}
+
+#[test]
+fn right_repair_ends_beside_the_harm_that_it_prevents() {
+    let mut driver = open(1);
+    let harm = driver.scene().banner.unwrap();
+    driver.send(DialInput::Choose(1)).unwrap();
+    assert_eq!(driver.scene().banner.unwrap().replaces, "");
+    driver.play_out().unwrap();
+    let banner = driver.scene().banner.unwrap();
+    assert_eq!((banner.text.as_str(), banner.replaces), ("One leader", harm.label()));
+    assert_eq!(driver.staging().previous.unwrap().banner, Some(harm));
+}
+
+#[test]
+fn attack_applies_to_the_message_that_a_repair_sends_instead() {
+    let lesson = COURSE.iter().find(|lesson| lesson.slug == "caching").unwrap();
+    let step = lesson.steps.iter().rposition(|step| step.repairs().is_some()).unwrap();
+    // The first option sends an Update where the attack delivered a Delete.
+    assert!(crate::task::replay_attack(lesson, step, 0, "").unwrap().succeeds);
 }
 
 #[test]
@@ -325,7 +353,10 @@ fn wrong_repair_that_stops_the_learners_attack_is_shown_failing_another() {
     let mut driver = Driver::new(&lesson, 0).unwrap();
     ["skew X1 +5ms", "first", "second"].into_iter().for_each(|key| driver.make(key));
     driver.send(Navigation::Next).unwrap();
-    driver.act(DialInput::Choose(0));
+    driver.send(DialInput::Choose(0)).unwrap();
+    assert_eq!(plain_text(&driver.repair().report(0, RunId::Dial(0)).unwrap()), "Replaying your attack…");
+    driver.play_out().unwrap();
+    assert_eq!(driver.player.run_id(), Some(RunId::Flaw(0)));
     assert_eq!(driver.repair().outcome(0), Some(RepairOutcome::AnotherAttack));
     assert!(driver.timeline.world().verdicts().iter().any(faultline_sim::VerdictView::is_violated));
 }

@@ -84,7 +84,7 @@ fn banner(tone: Tone, number: &str, text: &str) -> Option<Banner> {
         number: number.to_owned(),
         text: text.to_owned(),
         is_final: tone != Tone::Neutral,
-        is_muted: false,
+        ..Banner::default()
     })
 }
 

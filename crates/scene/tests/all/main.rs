@@ -47,6 +47,24 @@ fn typical_scenes_have_no_defects_at_any_size() {
 }
 
 #[test]
+fn a_repaired_outcome_shows_the_one_that_it_replaces() {
+    for screen in [phone(), desktop()] {
+        let (staging, mut scene) = fixtures::pair();
+        scene.banner = Some(faultline_scene::Banner {
+            tone: faultline_scene::Tone::Good,
+            text: "Charged once".to_owned(),
+            replaces: "Charged twice".to_owned(),
+            is_final: true,
+            ..Default::default()
+        });
+        let mut frame = staging.still(&scene, screen);
+        assert_eq!(check(&frame), []);
+        let lines = item(&mut frame, Key::Banner).marks.iter().filter_map(|mark| Some(mark.text()?.0));
+        assert_eq!(lines.collect::<Vec<_>>(), ["Charged twice", "Charged once"]);
+    }
+}
+
+#[test]
 fn branches_share_a_tier_when_there_is_no_room_for_one_each() {
     let groups = ["client", "balancer", "service", "cache", "queue", "search", "database"];
     let nodes = (0..)

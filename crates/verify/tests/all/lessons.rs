@@ -13,7 +13,7 @@ use faultline_verify::{Checker, LessonCheck, Report};
 /// Returns the checks that apply to `lesson` but have no findings, and so prove nothing.
 pub fn vacuous_checks(lesson: &Lesson, report: &Report) -> Vec<LessonCheck> {
     let applies = |kind: &LessonCheck| match kind {
-        LessonCheck::FixesHold => false,
+        LessonCheck::FixesHold | LessonCheck::AnswersMatchPictures => false,
         LessonCheck::TasksNeedThought => lesson.steps.iter().any(|step| step.task.is_some()),
         LessonCheck::WrongBeliefsFail => lesson.steps.iter().any(faultline_course::Step::has_prediction),
         _ => true,
@@ -181,7 +181,7 @@ fn a_repair_must_have_the_outcome_that_it_declares() {
     let mut lesson = load("message-loss");
     let step = lesson.steps.iter().position(|step| step.repairs().is_some()).unwrap();
     let repairs = lesson.steps[step].dial.as_mut().unwrap().repairs.as_mut().unwrap();
-    repairs.options.iter_mut().for_each(|option| option.1 = RepairOutcome::Fixed);
+    repairs.options.iter_mut().for_each(|option| option.outcome = RepairOutcome::Fixed);
     let report = Checker::new(lesson).only_step(step).finish();
     assert!(report.failures().any(|finding| finding.check == LessonCheck::FixesHold), "{report}");
 }

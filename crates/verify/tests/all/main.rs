@@ -12,6 +12,7 @@ mod schema;
 mod text_fit;
 mod translation;
 mod untrusted;
+mod verdicts;
 
 use faultline_course::{Lesson, content};
 use faultline_verify::Checker;

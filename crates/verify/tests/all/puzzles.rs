@@ -44,7 +44,7 @@ fn the_campaign_is_complete() {
         assert!(find_lesson(&puzzle.lesson).is_some(), "{slug} has no lesson");
         assert!(find_lesson(slug).is_none() && slugs.insert(slug.clone()), "{slug} is taken");
         if let Some(repairs) = lesson.steps.get(1).and_then(|step| step.repairs()) {
-            assert!(repairs.options.iter().any(|(_, outcome)| *outcome == RepairOutcome::Fixed), "{slug}");
+            assert!(repairs.options.iter().any(|repair| repair.outcome == RepairOutcome::Fixed), "{slug}");
             repaired += 1;
         }
         varied += usize::from(!puzzle.variants.is_empty());

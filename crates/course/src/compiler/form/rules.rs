@@ -123,6 +123,15 @@ pub(in crate::compiler) struct RepairOptionForm {
     pub outcome: RepairOutcome,
     /// The reason why it isn't the right repair. The option without one completes the step.
     pub says: Option<String>,
+    /// One short sentence on why it works, for the option that completes the step.
+    #[serde(default)]
+    pub why: String,
+    /// The banner of its last frame, which says what is different now, or how the `job` has failed.
+    #[serde(default)]
+    pub banner: String,
+    /// The moves that break it, one per line, if it's wrong but stops the task's solution.
+    #[serde(default)]
+    pub attack: String,
 }
 
 /// A run that shows whether a system does its job.
