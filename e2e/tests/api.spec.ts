@@ -170,7 +170,7 @@ test('history returns client operations and lesson returns progress', async ({ p
   const status = await player.call<LessonStatus>('lesson');
   expect(status).toMatchObject({ slug: 'partial-failure', step: 2, answers: [], tries: 0, hints: 0, score: 0, completed: false });
   expect(['ask', 'watch', 'turn', 'do', 'told']).toContain(status.phase);
-  expect(status.goals).toContainEqual({ id: expect.any(String), text: expect.any(String), met: false });
+  expect(status.goals).toContainEqual({ id: expect.any(String), text: expect.any(String), conditions: expect.any(Array), met: false });
 });
 
 test('export produces a script, JSON, a link, SVG and PNG', async ({ baseURL, player }) => {

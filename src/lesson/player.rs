@@ -339,8 +339,9 @@ impl LessonPlayer {
 
     fn dispatch(self, input: Input) -> Flow {
         let animation_state = || {
-            let state =
-                |timeline: &Timeline| self.player.with_value(|it| Some(it.run()?.animation_state(timeline)));
+            let state = |timeline: &Timeline| {
+                self.player.with_value(|it| Some((it.run()?.animation_state(timeline), it.holds_messages())))
+            };
             untrack(|| (self.run.revision(), self.run.with_timeline(state)))
         };
         let is_intervention = || untrack(|| self.run.with_timeline(|it| it.action_at(it.cursor()).is_some()));
@@ -405,6 +406,7 @@ impl LessonPlayer {
     fn show(self, feedback: Feedback) {
         match feedback {
             Feedback::Remark(target, text) => self.effects.show_remark(target, text),
+            Feedback::SideEffect(text) => self.effects.show_remark(None, text.to_owned()),
             Feedback::Announcement(text) if text.is_empty() => {}
             Feedback::Announcement(text) => announce(text),
             Feedback::Notice(text) => notify(Severity::Info, text),
@@ -505,6 +507,10 @@ impl LessonPlayer {
                 .with_timeline(|timeline| self.player.with_value(|player| player.staging(timeline, &view)))
         });
         let Some(mut staging) = staging else { return };
+        if let Some(time) = &mut staging.overlay.held_at {
+            // Only the page knows how far the messages have moved since the last event.
+            *time = Time(untrack(|| self.playback.time_us()) as u64);
+        }
         if self.faults_disabled() {
             staging.overlay.tappable.clear();
             staging.overlay.handles.clear();

@@ -1,13 +1,16 @@
 //! The text beside a playground: its dares and its controls.
 
 use faultline_course::{Control, Goal, plain_text};
-use faultline_player::{Player, PlaygroundInput};
+use faultline_player::activity::{Dares, PlaygroundState};
+use faultline_player::runner::LessonRunner;
+use faultline_player::{AttemptInput, Input, Player, PlaygroundInput};
 
+use super::goals::Checklist;
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::step::ticks;
 use crate::session::{Feature, use_restrictions, use_run};
-use crate::ui::widgets::{hand_off_focus, reveal};
+use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
 /// The most values that a control shows side by side. With more, it's a slider.
@@ -25,39 +28,89 @@ pub fn PlaygroundPane(player: LessonPlayer, dares: Vec<Goal>, controls: Vec<Cont
     }
 }
 
+/// A dare, which is a single line unless it's the current one.
 fn dare(player: LessonPlayer, index: usize, goal: Goal) -> View {
-    let Goal { id, text, hints, explanation, .. } = goal;
-    let (id, name) = (StoredValue::new(id), plain_text(&text));
-    let is_met = Memo::new(move |_| player.with(|runner| runner.goal_cost(&id.read_value()).is_some()));
-    let hint_count = Memo::new(move |_| player.with(|runner| runner.revealed_hints(&id.read_value())));
+    let (id, name, text) = (goal.id.clone(), plain_text(&goal.text), line(&goal.text));
+    let is_met = Memo::new(move |_| player.with(|runner| runner.goal_cost(&id).is_some()));
+    let is_current = Memo::new(move |_| read_dares(player, Dares::current) == Some(index));
+    let was_met = is_met.get_untracked();
+    let details = move || {
+        is_current
+            .get()
+            .then(|| if is_met.get() { explanation(player, &goal) } else { progress(player, index, &goal) })
+    };
+    view! {
+        <li class:met=is_met class:earned=move || is_met.get() && !was_met class:current=is_current>
+            <button
+                type="button" class="goal-text" aria-expanded=move || if is_current.get() { "true" } else { "false" }
+                aria-label=move || if is_met.get() { tr!("{goal}: done", goal = name) } else { name.clone() }
+                on:click=move |_| player.send(PlaygroundInput::Pick(index))
+            >
+                <span>{text}</span>
+            </button>
+            {details}
+        </li>
+    }
+}
+
+fn read_dares<T>(player: LessonPlayer, read: impl FnOnce(&Dares) -> T) -> Option<T> {
+    player.read(|it| Some(read(it.activity().playground()?.dares())))
+}
+
+/// The conditions of an open dare, its Hint button, and one line of advice.
+fn progress(player: LessonPlayer, index: usize, goal: &Goal) -> View {
+    let Goal { id, text, conditions, hints, needs_reset, .. } = goal.clone();
+    let (name, total_hints) = (plain_text(&text), hints.len());
+    let hint_count = Memo::new(move |_| player.with(|runner| runner.revealed_hints(&id)));
+    let near_miss = Memo::new(move |_| read_dares(player, |it| it.near_miss().map(str::to_owned)).flatten());
+    let asks_for_reset =
+        Memo::new(move |_| needs_reset && read_dares(player, Dares::is_run_fresh) == Some(false));
+    let is_waiting =
+        Memo::new(move |_| player.test(|it, _| it.playground().is_some_and(PlaygroundState::is_waiting)));
     let has_help = !use_restrictions().disables(Feature::Hints);
-    // On a phone, the dare that was just met may be out of view.
-    effect(move |was_met: Option<bool>| {
-        if is_met.get() && was_met == Some(false) {
-            request_animation_frame(move || reveal(&format!(".dares > :nth-child({})", index + 1)));
-        }
-        is_met.get()
-    });
-    let rest = move || {
-        if is_met.get() {
-            return view! { <span class="sr">{tr!("{goal}: done", goal = name)}</span><p>{line(&explanation)}</p> };
-        }
-        let (label, input) = match hint_count.get() < hints.len() {
-            true => (tr!("Hint"), PlaygroundInput::HintFor(index)),
-            false => (tr!("Show me"), PlaygroundInput::ShowDare(index)),
+    let button = move || {
+        let (label, input) = match hint_count.get() < total_hints {
+            _ if asks_for_reset.get() => (tr!("Reset"), AttemptInput::Reset.into()),
+            _ if !has_help => return None,
+            true => (tr!("Hint"), PlaygroundInput::HintFor(index).into()),
+            false => (tr!("Show me"), PlaygroundInput::ShowDare(index).into()),
         };
-        let (spoken, hint) =
-            (format!("{label}: {name}"), hint_count.get().checked_sub(1).and_then(|it| hints.get(it)));
-        let press = move |event| {
-            hand_off_focus(&event, "li", ".btn");
-            player.send(input);
-        };
-        view! {
-            {has_help.then(|| view! { <button type="button" class="btn quiet" aria-label=spoken on:click=press>{label}</button> })}
-            {hint.map(|hint| view! { <p>{line(hint)}</p> })}
+        Some(action(player, label, format!("{label}: {name}"), input))
+    };
+    let advice = move || {
+        if asks_for_reset.get() {
+            Some(view! { <p class="dare-alert">{tr!("This dare needs a fresh run, so reset first.")}</p> })
+        } else if let Some(text) = near_miss.get() {
+            Some(view! { <p class="dare-alert">{text}</p> })
+        } else if let Some(hint) = hints.iter().take(hint_count.get()).next_back() {
+            Some(view! { <p>{line(hint)}</p> })
+        } else {
+            is_waiting
+                .get()
+                .then(|| view! { <p>{tr!("The run starts with your first move, or with Play.")}</p> })
         }
     };
-    view! { <li class:met=is_met><span class="goal-text">{line(&text)}</span>{rest}</li> }
+    view! { {button} <Checklist player goal=index conditions/> {advice} }
+}
+
+/// The explanation of a dare that is met. The run has moved on, so it's marked as being about the past.
+fn explanation(player: LessonPlayer, goal: &Goal) -> View {
+    let open = Memo::new(move |_| player.with(LessonRunner::open_goal));
+    let next = move || {
+        let label = tr!("Next dare");
+        Some(action(player, label, label.to_owned(), PlaygroundInput::Pick(open.get()?).into()))
+    };
+    let is_empty = goal.explanation.is_empty();
+    view! { {next} <p hidden=is_empty><b>{tr!("What happened:")}</b>" "{line(&goal.explanation)}</p> }
+}
+
+/// The button beside the current dare.
+fn action(player: LessonPlayer, label: &'static str, spoken: String, input: Input) -> View {
+    let press = move |event| {
+        hand_off_focus(&event, ".dares", ".btn, .current:not(:has(.btn)) > button");
+        player.send(input.clone());
+    };
+    view! { <button type="button" class="btn quiet" aria-label=spoken on:click=press>{label}</button> }
 }
 
 fn control(player: LessonPlayer, index: usize, Control { label, values, start, .. }: Control) -> View {

@@ -55,6 +55,7 @@ pub fn status(runner: &LessonRunner) -> LessonStatus {
             .map(|goal| GoalStatus {
                 id: goal.id.clone(),
                 text: plain_text(&goal.text),
+                conditions: goal.conditions.clone(),
                 met: progress.goals.contains_key(&goal.id),
             })
             .collect(),

@@ -11,6 +11,7 @@ use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_course::{Lesson, LessonPart, Settings, Step};
+use faultline_player::activity::PlaygroundState;
 use faultline_player::prepare::prepare_setup;
 use faultline_player::{Navigation, sandbox};
 use faultline_sim::Scenario;
@@ -161,6 +162,13 @@ impl Sandbox {
         this
     }
 
+    /// Starts playback, unless the playground waits for the first move.
+    fn autoplay(self) {
+        if !untrack(|| self.player.read(|it| it.playground().is_some_and(PlaygroundState::is_waiting))) {
+            self.playback.play();
+        }
+    }
+
     /// Takes over the run on the stage.
     fn adopt(self) {
         let Some(scenario) = untrack(|| self.run.scenario()) else { return };
@@ -194,7 +202,7 @@ fn render(prepared: &Prepared, url: &PageUrl) -> View {
     let sandbox = Sandbox::start(ProgressStore::provide_separate(Some("sandbox")), prepared, url);
     let names_moment = url.startup.run.is_some() || url.startup.position.is_some();
     if is_new && !names_moment && !playback.reduces_motion() && !url.present {
-        playback.play();
+        sandbox.autoplay();
     }
     let info = StoredValue::new(prepared.info.clone());
     let heading = Heading {
@@ -207,7 +215,7 @@ fn render(prepared: &Prepared, url: &PageUrl) -> View {
         Memo::new(move |_| sandbox.player.with(|it| it.current_step().is_some_and(Step::has_dares)));
     let back = move |_| {
         sandbox.replace(&sandbox.authored.read_value().scenario(&Settings::default()));
-        playback.play();
+        sandbox.autoplay();
     };
     let more: LazyPane = Rc::new(move || {
         view! {

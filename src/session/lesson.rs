@@ -91,6 +91,9 @@ pub struct GoalStatus {
     pub id: String,
     /// The description of the goal.
     pub text: String,
+    /// The names of its conditions, if it has any.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub conditions: Vec<String>,
     /// Whether the goal has been met.
     pub met: bool,
 }

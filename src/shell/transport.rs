@@ -76,7 +76,9 @@ pub fn CompactTransport(
         }
         playback.play();
     };
-    let awaits_move = Memo::new(move |_| setup.config().awaits_move && !playback.is_playing());
+    let awaits_move = Memo::new(move |_| {
+        (setup.config().awaits_move || setup.staging().overlay.held_at.is_some()) && !playback.is_playing()
+    });
     view! {
         <div class="thin" class:idle=is_idle class:unfolded=is_unfolded role="group" aria-label=tr!("Transport")>
             <button type="button" class="thin-box" aria-label=tr!("Replay") on:click=replay>

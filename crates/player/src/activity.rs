@@ -24,7 +24,7 @@ pub use self::dial::DialState;
 pub(crate) use self::dial::clock_handle;
 pub use self::hints::Hints;
 pub use self::ordering::{OrderingState, linearization_points};
-pub use self::playground::PlaygroundState;
+pub use self::playground::{Dares, PlaygroundState};
 pub use self::repair::RepairState;
 pub use self::task::{TaskState, Win};
 use crate::context::Context;
@@ -68,6 +68,11 @@ impl Activity {
             Activity::Repair(repair) => Some(&repair.choice),
             _ => None,
         }
+    }
+
+    /// Returns the playground, even while a dare's solution is on the stage.
+    pub fn playground(&self) -> Option<&PlaygroundState> {
+        if let Activity::Playground(playground) = self { Some(playground) } else { None }
     }
 
     pub fn repair(&self) -> Option<&RepairState> {
@@ -131,8 +136,8 @@ impl Activity {
 
     /// Handles the goals and mistakes at an event of the run.
     pub(crate) fn on_event(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
-        if let Activity::Playground(_) = self {
-            playground::on_event(report, cx, timeline);
+        if let Activity::Playground(playground) = self {
+            playground.on_event(report, cx, timeline);
         } else if let Some(task) = self.task_mut() {
             task.on_event(report, cx, timeline);
         }
@@ -193,7 +198,7 @@ impl Activity {
             (Activity::Dial(dial), _) => {
                 Offer { clock: dial.clock(cx, timeline).map(|it| it.gesture), ..Offer::default() }
             }
-            (Activity::Playground(playground), Some(RunId::Attempt)) => playground.offer(timeline),
+            (Activity::Playground(playground), Some(RunId::Attempt)) => playground.offer(cx, timeline),
             (_, Some(RunId::Attempt)) => self.task().map(TaskState::offer).unwrap_or_default(),
             _ => Offer::default(),
         };

@@ -33,6 +33,8 @@ pub enum Command {
 pub enum Feedback {
     /// A short note that is shown for a moment, at a target if there is one, and spoken.
     Remark(Option<Target>, String),
+    /// Like a remark, about something else that a move has done.
+    SideEffect(&'static str),
     /// Text for the live region.
     Announcement(String),
     /// Text for a notice above the page.

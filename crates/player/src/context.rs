@@ -9,7 +9,7 @@ use crate::pacing::{Pacing, PlaybackMode};
 use crate::prepare::{PreparedRun, prepare_attempt, prepare_step};
 use crate::reservations::Reservations;
 use crate::runner::{LessonRunner, Phase};
-use crate::{Command, Feedback, Playback, PlottedRun, Result, RunId};
+use crate::{Command, Feedback, Playback, PlottedRun, Result, RunId, Transport};
 
 /// The target for the screen time from the learner's answer or tap to its outcome, including the notes.
 const MAX_ANSWER_MS: f64 = 7_800.0;
@@ -25,6 +25,8 @@ pub(crate) struct Context {
     pub run: Option<Playback>,
     /// Whether the page shows only the stage, so that the learner can't answer or press the main button.
     pub is_demonstrating: bool,
+    /// The driver's playback, as of its last input or the last [`Command::Play`].
+    pub transport: Transport,
     pub reservations: Reservations,
     pub plotted: Vec<PlottedRun>,
     /// The commands that the current update has produced.
@@ -39,6 +41,7 @@ impl Context {
             overrides,
             run: None,
             is_demonstrating: false,
+            transport: Transport::Paused,
             reservations: Reservations::default(),
             plotted: vec![],
             commands: vec![],
@@ -183,6 +186,9 @@ impl Context {
     pub fn take_commands(&mut self, result: Result) -> Vec<Command> {
         if let Err(error) = result {
             self.commands.extend([Command::Pause, Command::Show(Feedback::Error(error))]);
+        }
+        if self.commands.iter().any(|command| matches!(command, Command::Play)) {
+            self.transport = Transport::Guided;
         }
         std::mem::take(&mut self.commands)
     }

@@ -109,6 +109,8 @@ pub enum PlaygroundInput {
         control: usize,
         value: usize,
     },
+    /// Makes a dare the current one.
+    Pick(usize),
     /// Reveals a dare's next hint.
     HintFor(usize),
     /// Plays a dare's solution.
@@ -158,4 +160,10 @@ pub enum Transport {
     Guided,
     /// Playing at a speed that the learner chose.
     Manual,
+}
+
+impl Transport {
+    pub fn is_playing(self) -> bool {
+        self != Transport::Paused
+    }
 }

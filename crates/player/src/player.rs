@@ -107,8 +107,12 @@ impl Player {
 
     /// Returns the playground, while it's on the stage.
     pub fn playground(&self) -> Option<&PlaygroundState> {
-        let Activity::Playground(playground) = &self.activity else { return None };
-        (self.run_id()? == RunId::Attempt).then_some(playground)
+        self.activity.playground().filter(|_| self.run_id() == Some(RunId::Attempt))
+    }
+
+    /// Returns `true` if a playground is paused, and its messages wait for a tap.
+    pub fn holds_messages(&self) -> bool {
+        self.playground().is_some_and(|playground| playground.is_turn_based(&self.cx))
     }
 
     /// Returns the ordering exercise, while it replaces the stage.
@@ -182,6 +186,7 @@ impl Player {
         if !self.cx.is_demonstrating {
             staging.overlay.handles = self.activity.handles(&self.cx, timeline, view);
         }
+        staging.overlay.held_at = self.holds_messages().then_some(view.time);
         self.gestures.draw(&mut staging.overlay);
         staging
     }
@@ -215,6 +220,7 @@ impl Player {
 
     /// Handles one input. `timeline` is the run on the stage. The driver must carry out the commands in order.
     pub fn update(&mut self, input: Input, timeline: &Timeline, transport: Transport) -> Vec<Command> {
+        self.cx.transport = transport;
         let result = self.handle(input, timeline, transport);
         self.cx.take_commands(result)
     }
@@ -297,7 +303,7 @@ impl Player {
     /// what its explanation describes.
     fn enter(&mut self) -> Result {
         self.load_step()?;
-        self.cx.commands.extend(self.playground().map(|_| Command::Play));
+        self.cx.commands.extend(self.playground().and_then(PlaygroundState::autoplay));
         let is_answered = self.cx.step().has_prediction() && self.cx.runner.phase() == Phase::Done;
         if is_answered && matches!(self.activity, Activity::None | Activity::Ordering(_)) {
             script::show_outcome(&mut self.cx)?;
@@ -377,7 +383,7 @@ impl Player {
         } else {
             question::conclude(&mut self.cx);
             self.load_step()?;
-            self.cx.commands.extend(self.playground().map(|_| Command::Play));
+            self.cx.commands.extend(self.playground().and_then(PlaygroundState::autoplay));
         }
         Ok(())
     }

@@ -331,6 +331,9 @@ impl Presenter {
         run.outcome = Some(find_outcome(&mut run.timeline, &goal.predicate, end));
         run.timeline.seek(start);
         self.state.solutions += 1;
+        if let Activity::Playground(playground) = &mut player.activity {
+            playground.present_next(&player.cx);
+        }
         player.cx.load(RunId::Attempt, run);
         player.cx.commands.push(Command::Play);
         Ok(())

@@ -363,6 +363,7 @@ impl Driver {
                 }
                 Command::Forget(position) => self.timeline.forget_before(position),
                 Command::Show(Feedback::Remark(_, text)) => self.remarks.push(text),
+                Command::Show(Feedback::SideEffect(text)) => self.remarks.push(text.to_owned()),
                 Command::Show(Feedback::Verdict(text)) => self.conclusions.push(text),
                 Command::Show(Feedback::Error(error)) => return Err(error),
                 Command::Show(_) => {}

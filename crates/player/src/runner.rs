@@ -246,7 +246,7 @@ impl LessonRunner {
     }
 
     /// Returns the index of the step's first goal that hasn't been met.
-    pub(crate) fn open_goal(&self) -> Option<usize> {
+    pub fn open_goal(&self) -> Option<usize> {
         self.current_step()?.goals.iter().position(|goal| self.goal_cost(&goal.id).is_none())
     }
 

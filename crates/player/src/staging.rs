@@ -1,12 +1,15 @@
 //! The lesson's contribution to the stage: the cast, the banner and the notes.
 
+mod past;
+
 use std::sync::Arc;
 
 use faultline_course::{Lesson, Note, NoteAnchor, OutcomeRule, Settings, Step};
 use faultline_model::{Cast, SystemVerdict};
 use faultline_scene::{self as scene, Banner, Clocks, Overlay, Scene, Staging, Tone, describe};
-use faultline_sim::{Action, ActionCounts, AnyWorld, Moment, Timeline, WorldView, system_verdict};
+use faultline_sim::{Action, ActionCounts, AnyWorld, Moment, Predicate, Timeline, WorldView, system_verdict};
 
+use self::past::Past;
 use crate::activity::TaskState;
 use crate::context::Context;
 use crate::pacing::Pacing;
@@ -127,17 +130,21 @@ fn annotate(
     }
     let counts = ActionCounts::at_cursor(timeline);
     let moment = Moment::new(world, &counts);
+    let is_live = step.playground.is_some() && playback.id == RunId::Attempt;
+    let past = step.per_second.filter(|_| is_live).map(|per_second| Past { timeline, per_second });
+    let is_old = |when: &Predicate| past.as_ref().is_some_and(|past| past.explains(when));
     let applies = |rule: &&OutcomeRule| {
         (!rule.at_end || is_at_end)
             && (!is_secret || rule.tone == Tone::Neutral && !rule.at_end)
-            && rule.when.as_ref().is_none_or(|when| watcher.holds(when, &moment))
+            && rule.when.as_ref().is_none_or(|when| watcher.holds(when, &moment) && !is_old(when))
     };
     if let Some(rule) = step.outcome.iter().find(applies) {
         overlay.banner = Some(banner(rule, world, is_at_end && playback.animation.hold_ms <= 0.0));
         let marked = rule.marks.iter().filter_map(|name| world.cast().find(name));
         overlay.outlines = marked.map(|node| (node, rule.tone)).collect();
     } else {
-        let SystemVerdict { tone, text, nodes } = system_verdict(world);
+        let SystemVerdict { tone, text, nodes } =
+            past.as_ref().map_or_else(|| system_verdict(world), Past::verdict);
         let (tone, is_final) =
             (if is_secret { Tone::Neutral } else { tone }, is_at_end && playback.animation.hold_ms <= 0.0);
         overlay.banner = Some(Banner { tone, text, is_final, ..Banner::default() });

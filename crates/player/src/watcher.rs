@@ -46,6 +46,8 @@ pub struct WatchReport {
     pub goals: Vec<(String, GoalCost)>,
     /// The goal index and mistake index of each mistake that was just made.
     pub mistakes: Vec<(usize, usize)>,
+    /// The index of each goal whose last condition just came true too early, and of the first condition that it lacks.
+    pub near_misses: Vec<(usize, usize)>,
 }
 
 impl WatchReport {
@@ -65,6 +67,8 @@ pub struct Watcher {
     /// Predicates that are evaluated only on request, but whose sequences have to see every event.
     tracked: Vec<(Predicate, Progress)>,
     goals: Vec<(String, Trigger)>,
+    /// The last condition of each goal that has several, with the goal's index.
+    last_conditions: Vec<(usize, Trigger)>,
     mistakes: Vec<(usize, usize, Trigger)>,
     /// The cursor position at which the attempt started.
     start: u32,
@@ -83,11 +87,16 @@ impl Watcher {
             let mistakes = goal.mistakes.iter().enumerate();
             mistakes.map(move |(index, mistake)| (goal_index, index, Trigger::new(&mistake.when)))
         });
+        let last_conditions = goals
+            .iter()
+            .enumerate()
+            .filter_map(|(index, goal)| Some((index, Trigger::new(goal.last_condition()?))));
         let mut watcher = Watcher {
             notes: notes.iter().map(|note| (note.anchor.clone(), Trigger::new(&note.when))).collect(),
             active_notes: vec![],
             tracked: vec![],
             goals: goals.iter().map(|goal| (goal.id.clone(), Trigger::new(&goal.predicate))).collect(),
+            last_conditions: last_conditions.collect(),
             mistakes: mistakes.collect(),
             start: timeline.cursor(),
             max_replayed: u32::MAX,
@@ -198,7 +207,17 @@ impl Watcher {
         let goals: Vec<String> = met.collect();
         // Computing the cost scans the whole attempt, so do it only for goals that were just met.
         let goals = goals.into_iter().map(|id| (id, self.cost(timeline))).collect();
-        WatchReport { notes, goals, mistakes }
+        WatchReport { notes, goals, mistakes, near_misses: self.near_misses(&moment) }
+    }
+
+    fn near_misses(&mut self, moment: &Moment<'_>) -> Vec<(usize, usize)> {
+        let fired =
+            self.last_conditions.iter_mut().filter_map(|(goal, last)| last.observe(moment).then_some(*goal));
+        let first_missing = |goal: usize| {
+            let Trigger { predicate, progress, .. } = &self.goals[goal].1;
+            Some((goal, predicate.checklist(moment, progress).iter().position(|is_met| !is_met)?))
+        };
+        fired.filter_map(first_missing).collect()
     }
 
     fn reset(&mut self) {
@@ -209,7 +228,8 @@ impl Watcher {
         let notes = self.notes.iter_mut().map(|(_, note)| note);
         let mistakes = self.mistakes.iter_mut().map(|(.., trigger)| trigger);
         let goals = self.goals.iter_mut().map(|(_, goal)| goal);
-        notes.chain(mistakes).chain(goals).for_each(Trigger::reset);
+        let last_conditions = self.last_conditions.iter_mut().map(|(_, last)| last);
+        notes.chain(mistakes).chain(goals).chain(last_conditions).for_each(Trigger::reset);
     }
 
     /// Replays the attempt up to the event before the cursor. Reports what fired after position `reported`.

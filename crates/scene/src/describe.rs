@@ -393,7 +393,14 @@ fn travel(message: &InFlightMessage, overlay: &Overlay) -> Travel {
         (_, true) => 0.5,
         _ => 1.0,
     };
-    Travel::Moving(message.queued_until.unwrap_or(message.sent_at), message.due, limit)
+    let moving = Travel::Moving(message.queued_until.unwrap_or(message.sent_at), message.due, limit);
+    match overlay
+        .held_at
+        .filter(|_| allows(overlay, [Gesture::Deliver(message.msg_id), Gesture::Drop(message.msg_id)]))
+    {
+        Some(time) => Travel::Waiting(crate::waiting::unreserved_percent(moving.progress(time.0 as f64))),
+        None => moving,
+    }
 }
 
 fn describe_message(
@@ -433,7 +440,9 @@ fn describe_message(
         hue: by_route.or_else(|| casting.color_of(&[&view.kind, &view.verb, &view.text])).unwrap_or(view.hue),
         is_reply: view.reply,
         prominence: match view.prominence {
-            Prominence::Pulse if view.caught.is_some() => Prominence::Envelope,
+            Prominence::Pulse if view.caught.is_some() || matches!(travel, Travel::Waiting(_)) => {
+                Prominence::Envelope
+            }
             prominence => prominence,
         },
         travel,

@@ -53,6 +53,8 @@ pub struct Overlay {
     pub arriving: Vec<MsgId>,
     /// Whether time is paused for a decision. Messages then rest partway along their links.
     pub paused: bool,
+    /// The time at which a running system was paused. A moving message that a tap delivers then waits where it was.
+    pub held_at: Option<Time>,
     /// Recently lost messages, each with the fraction of its path that it covered.
     pub lost: Vec<(InFlightMessage, f64, Loss)>,
     /// The time from which [`Casting::elapsed`] counts.

@@ -19,6 +19,13 @@ const DROP_DIAMETER: f64 = 24.0;
 /// The greatest distance from a waiting area to its wire, in pixels.
 const MAX_DETOUR: f64 = 110.0;
 
+/// Returns the percentage at which a message waits that has covered `progress` of its path. It's clear of both ends, and
+/// of the stops, because reserving an area could move the machines.
+pub(crate) fn unreserved_percent(progress: f64) -> u8 {
+    let percent = 20 + (progress * 60.0) as u8;
+    percent + u8::from(STOP_PERCENTS.contains(&percent))
+}
+
 /// A place at which messages wait.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct WaitingArea {

@@ -81,6 +81,8 @@ pub enum LineKind {
     Note,
     /// The label of a dial or the text of a goal.
     Task,
+    /// One of the named conditions of a goal.
+    Condition,
     /// The feedback for a failed attempt.
     #[serde(rename = "answered")]
     MistakeFeedback,
@@ -325,6 +327,7 @@ impl<'l> Transcriber<'l> {
     /// Adds a goal with its moves and hints, each common mistake, and the solution.
     fn add_goal(&mut self, index: usize, goal: &Goal) {
         self.add_inlines(LineKind::Task, &goal.text);
+        goal.conditions.iter().for_each(|condition| self.add_text(LineKind::Condition, condition));
         let mut labels: Vec<&String> = self.runs.iter().flat_map(|run| &run.move_labels).collect();
         labels.sort();
         labels.dedup();

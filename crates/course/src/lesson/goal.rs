@@ -36,6 +36,17 @@ pub struct Goal {
     pub needs_reset: bool,
 }
 
+impl Goal {
+    /// Returns the predicate of the last of several named conditions, which is the result that the others lead up to.
+    pub fn last_condition(&self) -> Option<&Predicate> {
+        let last_step = match &self.predicate {
+            Predicate::Then(steps) => steps.last()?,
+            only => only,
+        };
+        last_step.parts().last().filter(|_| self.conditions.len() > 1)
+    }
+}
+
 /// A common mistake and its feedback.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Mistake {

@@ -1,13 +1,18 @@
 //! A playground, which keeps running while the learner injects faults, sets controls and takes on dares.
 
+mod dares;
+mod paused;
+
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::runs::run_script;
-use faultline_course::{Control, Playground, Settings, plain_text};
+use faultline_course::{Control, Playground, Settings};
 use faultline_i18n::tr;
+use faultline_scene::Gesture;
 use faultline_sim::{Scenario, Timeline};
 
+pub use self::dares::Dares;
 use crate::context::Context;
-use crate::gestures::{Offer, message_of};
+use crate::gestures::Offer;
 use crate::moves::move_keys;
 use crate::playback::jump_to;
 use crate::prepare::prepare_setup;
@@ -28,17 +33,45 @@ struct Change {
     value: usize,
 }
 
-/// The history of a playground's controls. Everything else about it is in the run.
+/// The state of a playground, apart from its run.
 #[derive(Clone)]
 pub struct PlaygroundState {
     playground: Playground,
-    /// The changes, oldest first.
+    /// The changes to the controls, oldest first.
     changes: Vec<Change>,
+    dares: Dares,
+    /// Whether the run has yet to be started, by the learner's first move or by Play.
+    is_waiting: bool,
 }
 
 impl PlaygroundState {
     pub(super) fn new(playground: &Playground) -> PlaygroundState {
-        PlaygroundState { playground: playground.clone(), changes: vec![] }
+        PlaygroundState {
+            playground: playground.clone(),
+            changes: vec![],
+            dares: Dares::default(),
+            is_waiting: false,
+        }
+    }
+
+    pub fn dares(&self) -> &Dares {
+        &self.dares
+    }
+
+    /// Returns `true` if the run starts with the learner's first move.
+    pub fn is_waiting(&self) -> bool {
+        self.is_waiting
+    }
+
+    /// Returns `true` if the learner has paused the run, so that its messages wait for a tap. A stream of dots only freezes.
+    pub(crate) fn is_turn_based(&self, cx: &Context) -> bool {
+        let is_live = cx.run.as_ref().is_some_and(|run| run.end.is_none());
+        is_live && !cx.transport.is_playing() && !self.is_waiting && !self.playground.dots
+    }
+
+    /// Returns the command that starts a new run, unless it waits for the learner.
+    pub(crate) fn autoplay(&self) -> Option<Command> {
+        (!self.is_waiting).then_some(Command::Play)
     }
 
     pub fn controls(&self) -> &[Control] {
@@ -51,13 +84,13 @@ impl PlaygroundState {
         Some(change.map_or(self.controls().get(control)?.start, |it| it.value))
     }
 
-    pub(super) fn offer(&self, timeline: &Timeline) -> Offer<'_> {
-        let rules = &self.playground.rules;
-        Offer {
-            rules: Some(rules),
-            moves: rules.legal_moves(timeline.world(), &Spent::default()),
-            ..Offer::default()
-        }
+    pub(super) fn offer(&self, cx: &Context, timeline: &Timeline) -> Offer<'_> {
+        let (rules, world) = (&self.playground.rules, timeline.world());
+        let moves = match self.is_turn_based(cx) {
+            true => paused::moves(rules, &cx.lesson.labels_at(cx.step_index()), world),
+            false => rules.legal_moves(world, &Spent::default()),
+        };
+        Offer { rules: Some(rules), moves, ..Offer::default() }
     }
 
     pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
@@ -66,6 +99,8 @@ impl PlaygroundState {
         }
         cx.load(RunId::Attempt, prepare_setup(&cx.lesson, cx.step_index(), &cx.overrides)?);
         self.changes.clear();
+        self.dares.restart(cx);
+        self.is_waiting = self.playground.waits;
         Ok(())
     }
 
@@ -82,6 +117,7 @@ impl PlaygroundState {
         let (playback, setup) = cx.plan(RunId::Attempt, setup);
         cx.run = Some(playback);
         self.changes = find_changes(self.controls(), setup, timeline);
+        self.dares.move_on(cx);
         true
     }
 
@@ -89,7 +125,14 @@ impl PlaygroundState {
         match input {
             Input::Attempt(AttemptInput::Reset) => {
                 self.enter(cx)?;
-                cx.commands.push(Command::Play);
+                cx.commands.extend(self.autoplay());
+            }
+            Input::Tick(delta_ms) => {
+                self.is_waiting = false;
+                self.dares.tick(delta_ms);
+            }
+            Input::Playground(PlaygroundInput::Pick(dare)) if dare < cx.step().goals.len() => {
+                self.dares.pick(dare)
             }
             Input::Attempt(AttemptInput::Undo) => undo(cx, timeline),
             Input::Playground(PlaygroundInput::Set { control, value })
@@ -97,7 +140,10 @@ impl PlaygroundState {
             {
                 self.set(control, value, cx, timeline);
             }
-            Input::Playground(PlaygroundInput::HintFor(dare)) => cx.reveal_hint(dare),
+            Input::Playground(PlaygroundInput::HintFor(dare)) => {
+                self.dares.dismiss_near_miss();
+                cx.reveal_hint(dare);
+            }
             Input::Playground(PlaygroundInput::ShowDare(dare)) if dare < cx.step().goals.len() => {
                 cx.load_demonstration(&cx.step().goals[dare].solution.clone())?;
                 cx.commands.push(Command::Play);
@@ -108,10 +154,15 @@ impl PlaygroundState {
     }
 
     pub(super) fn make_move(&self, chosen: OpenMove, cx: &mut Context, timeline: &Timeline) {
-        cx.commands
-            .extend(self.playground.rules.actions(timeline.world(), chosen).into_iter().map(Command::Act));
-        // Someone who has paused to handle a message may want to handle the next one too.
-        cx.commands.extend(message_of(chosen.gesture).is_none().then_some(Command::Play));
+        let (rules, world) = (&self.playground.rules, timeline.world());
+        let actions = match self.is_turn_based(cx) {
+            true => paused::actions(rules, &cx.lesson.labels_at(cx.step_index()), world, chosen),
+            false => rules.actions(world, chosen),
+        };
+        cx.commands.extend(actions.into_iter().map(Command::Act));
+        if chosen.gesture == Gesture::Split && world.stage_view().links.iter().any(|link| link.cut) {
+            cx.show(Feedback::SideEffect(tr!("This partition replaces the previous one")));
+        }
     }
 
     fn set(&mut self, control: usize, value: usize, cx: &mut Context, timeline: &Timeline) {
@@ -121,43 +172,46 @@ impl PlaygroundState {
             self.changes.retain(|change| change.since <= timeline.cursor());
             self.changes.push(Change { since: timeline.cursor() + 1, control, value });
             cx.commands.extend(move_keys(&script).into_iter().map(|line| Command::Perform(line.to_owned())));
+        } else if self.is_waiting || cx.transport.is_playing() {
+            cx.commands.push(Command::Play);
         }
-        cx.commands.push(Command::Play);
+    }
+
+    pub(super) fn on_event(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
+        let cursor = timeline.cursor();
+        if cursor - timeline.start() >= REWIND_EVENTS + FORGOTTEN_EVENTS {
+            cx.commands.push(Command::Forget(cursor - REWIND_EVENTS));
+        }
+        let run = match &mut cx.run {
+            Some(run) if run.id == RunId::Attempt => run,
+            Some(run) if run.id == RunId::Demonstration => return run.unjudged.append(report),
+            _ => return,
+        };
+        let is_by_hand =
+            cursor == timeline.len() && timeline.action_at(cursor).is_some() && !timeline.is_planned(cursor);
+        let was_waiting = std::mem::take(&mut self.is_waiting);
+        if is_by_hand && run.end != Some(cursor) {
+            // A move starts the run, or takes over from a presented solution. It never ends the learner's own pause.
+            cx.commands.extend((was_waiting || run.end.is_some()).then_some(Command::Play));
+            run.play_on();
+            self.dares.on_move(cx);
+        }
+        if cx.counts_goals() {
+            self.dares.judge(report, cx, timeline);
+        }
+    }
+
+    /// Turns to the next open dare, whose solution a presenter is about to play.
+    pub(crate) fn present_next(&mut self, cx: &Context) {
+        self.is_waiting = false;
+        self.dares = Dares::default();
+        self.dares.restart(cx);
     }
 }
 
 /// Returns `true` if the main button leads to the next screen. Dares are optional, and a sandbox has no next screen.
 pub(super) fn can_leave(cx: &Context) -> bool {
     !cx.lesson.is_playground() && (cx.step().has_dares() || cx.runner.phase() == Phase::Done)
-}
-
-pub(super) fn on_event(report: WatchReport, cx: &mut Context, timeline: &Timeline) {
-    let cursor = timeline.cursor();
-    if cursor - timeline.start() >= REWIND_EVENTS + FORGOTTEN_EVENTS {
-        cx.commands.push(Command::Forget(cursor - REWIND_EVENTS));
-    }
-    let run = match &mut cx.run {
-        Some(run) if run.id == RunId::Attempt => run,
-        Some(run) if run.id == RunId::Demonstration => return run.unjudged.append(report),
-        _ => return,
-    };
-    let is_by_hand =
-        cursor == timeline.len() && timeline.action_at(cursor).is_some() && !timeline.is_planned(cursor);
-    if is_by_hand && run.end != Some(cursor) {
-        // The learner has taken over from a presented solution.
-        run.play_on();
-    }
-    // The system keeps running, so a dare gets its verdict at once.
-    for (id, cost) in report.goals {
-        if cx.counts_goals()
-            && cx.runner.complete_goal(&id, cost)
-            && let Some(dare) = cx.step().goals.iter().find(|dare| dare.id == id)
-        {
-            let verdict = plain_text(&dare.explanation);
-            cx.show(Feedback::Win);
-            cx.show(Feedback::Verdict(tr!("Done. {verdict}")));
-        }
-    }
 }
 
 fn undo(cx: &mut Context, timeline: &Timeline) {

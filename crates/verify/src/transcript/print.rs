@@ -38,6 +38,7 @@ impl fmt::Display for Line {
             LineKind::Run => write!(f, "  ({text})"),
             LineKind::Task => write!(f, "> {text}"),
             LineKind::MistakeFeedback => write!(f, "  “{text}”"),
+            LineKind::Condition => write!(f, "  ○ {text}"),
             LineKind::Hint => write!(f, "  Hint: {text}"),
             LineKind::Explanation => write!(f, "Why: {text}"),
             _ => write!(f, "{text}"),

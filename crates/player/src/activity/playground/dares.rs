@@ -1,0 +1,124 @@
+//! The dare that the learner is working on, and the latest news about it.
+
+use faultline_course::plain_text;
+use faultline_i18n::tr;
+use faultline_sim::Timeline;
+
+use crate::context::Context;
+use crate::{Feedback, WatchReport};
+
+/// The screen time for which the run stands still on the frame that earns a star.
+const STAR_HOLD_MS: f64 = 1_200.0;
+/// The screen time before a move can dismiss a star's explanation. The learner may have been in the middle of one.
+const MIN_EXPLANATION_MS: f64 = 4_000.0;
+
+/// The learner's place among a playground's dares, which are given by index. Any of them can be earned at any time.
+#[derive(Clone, Default)]
+pub struct Dares {
+    current: usize,
+    /// The dare that was current when the run started.
+    fresh: Option<usize>,
+    /// Whether the learner has made a move for the current dare. Background traffic alone makes no near miss.
+    is_attempted: bool,
+    /// The index of the condition that the last near miss lacked, and the sentence that says so.
+    near_miss: Option<(usize, String)>,
+    /// The part of [`MIN_EXPLANATION_MS`] that is left.
+    explanation_ms: f64,
+}
+
+impl Dares {
+    /// Returns the dare whose conditions are on display or, once it's met, whose explanation is.
+    pub fn current(&self) -> usize {
+        self.current
+    }
+
+    /// Returns `true` if the run was started for the current dare.
+    pub fn is_run_fresh(&self) -> bool {
+        self.fresh == Some(self.current)
+    }
+
+    /// Returns the sentence that names the condition that the current dare has just missed.
+    pub fn near_miss(&self) -> Option<&str> {
+        self.near_miss.as_ref().map(|(_, text)| text.as_str())
+    }
+
+    pub(super) fn dismiss_near_miss(&mut self) {
+        (self.near_miss, self.is_attempted) = (None, false);
+    }
+
+    pub(super) fn pick(&mut self, dare: usize) {
+        *self = Dares { current: dare, fresh: self.fresh, ..Dares::default() };
+    }
+
+    /// Starts over with a new run.
+    pub(super) fn restart(&mut self, cx: &Context) {
+        self.move_on(cx);
+        *self = Dares { current: self.current, fresh: Some(self.current), ..Dares::default() };
+    }
+
+    /// Leaves a dare that is met for the first that isn't, if there is one.
+    pub(super) fn move_on(&mut self, cx: &Context) {
+        if let Some(next) = cx.runner.open_goal().filter(|_| !self.is_open(cx)) {
+            self.pick(next);
+        }
+    }
+
+    fn is_open(&self, cx: &Context) -> bool {
+        cx.step().goals.get(self.current).is_some_and(|dare| cx.runner.goal_cost(&dare.id).is_none())
+    }
+
+    pub(super) fn tick(&mut self, delta_ms: f64) {
+        self.explanation_ms = (self.explanation_ms - delta_ms).max(0.0);
+    }
+
+    /// Takes note of a move by the learner.
+    pub(super) fn on_move(&mut self, cx: &Context) {
+        if self.explanation_ms <= 0.0 {
+            self.move_on(cx);
+        }
+        self.is_attempted = true;
+    }
+
+    /// Judges the event at the cursor. The system keeps running, so a dare gets its verdict at once.
+    pub(super) fn judge(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
+        for (id, cost) in report.goals {
+            if cx.runner.complete_goal(&id, cost)
+                && let Some(dare) = cx.step().goals.iter().position(|dare| dare.id == id)
+            {
+                self.award(dare, cx);
+            }
+        }
+        if let Some(run) = &cx.run {
+            let ticks = || run.watcher.checklist(self.current, timeline);
+            // The sentence stays until a move supplies the condition, so that one that comes and goes can't make it flicker.
+            let is_move = timeline.action_at(timeline.cursor()).is_some();
+            self.near_miss.take_if(|(missing, _)| is_move && ticks().get(*missing) == Some(&true));
+        }
+        let near_miss = report.near_misses.into_iter().find(|(dare, _)| *dare == self.current);
+        if let Some((_, missing)) = near_miss.filter(|_| self.is_attempted && self.is_open(cx)) {
+            self.report_near_miss(missing, cx);
+        }
+    }
+
+    fn award(&mut self, dare: usize, cx: &mut Context) {
+        self.pick(dare);
+        self.explanation_ms = MIN_EXPLANATION_MS;
+        if let Some(run) = cx.run.as_mut().filter(|run| run.end.is_none() && cx.transport.is_playing()) {
+            run.hold(STAR_HOLD_MS);
+        }
+        if !cx.step().has_dares() {
+            cx.show(Feedback::Win);
+        }
+        let verdict = plain_text(&cx.step().goals[dare].explanation);
+        cx.show(Feedback::Verdict(tr!("Done. {verdict}")));
+    }
+
+    fn report_near_miss(&mut self, missing: usize, cx: &mut Context) {
+        let Some(condition) = cx.step().goals[self.current].conditions.get(missing) else { return };
+        let text = tr!("Close! Missing at that moment: “{condition}”.");
+        if self.near_miss() != Some(&text) {
+            self.near_miss = Some((missing, text.clone()));
+            cx.show(Feedback::Announcement(text));
+        }
+    }
+}
