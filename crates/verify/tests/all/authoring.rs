@@ -105,7 +105,7 @@ fn outcome_check_reports_a_good_banner_over_a_violation() {
 #[test]
 fn task_check_reports_goals_that_need_no_thought() {
     let mut lesson = edited_example("predicate: { role: leader, count: 2 }", "predicate: { role: leader }");
-    assert_fails(&lesson, LessonCheck::TasksNeedThought, "reaches the goal after 0 events");
+    assert_fails(&lesson, LessonCheck::TasksNeedThought, "reaches the goal before the first move");
     lesson.steps[2].goals[0].predicate = lesson.steps[2].goals[0].mistakes[0].when.clone();
     assert_fails(&lesson, LessonCheck::TasksNeedThought, "reaches the goal with: timeout S2");
 }
