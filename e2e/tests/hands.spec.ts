@@ -127,19 +127,33 @@ test('a playground runs by itself, and a swipe between its machines earns a dare
   await expect(player.handle('Heal')).toBeVisible();
 });
 
-test('a caught message waits until it is tapped again, and a control leaves the run going', async ({ player }) => {
+test('in a paused playground, a message waits for a tap, and no move ends the pause', async ({ player }) => {
   await player.openLesson('idempotency-keys', '?step=8');
   await player.call('pause');
   await expect(async () => {
     await player.call('step', 1);
     await expect(request(player)).toBeVisible({ timeout: 200 });
   }).toPass();
-  await request(player).dblclick();
+  await expect(player.handle(/^Drop /)).toHaveCount(1);
+
+  const { time } = await player.view();
+  await player.lessonButton('Five').click();
+  await expect(player.lessonButton('Five')).toHaveAttribute('aria-pressed', 'true');
+  await request(player).click();
+  await expect(request(player)).toHaveCount(0);
+  expect((await player.view()).time).toBe(time);
+});
+
+test('a caught message waits until it is tapped again, and a control leaves the run going', async ({ player }) => {
+  await player.openLesson('idempotency-keys', '?step=8');
+  // The pointer can't keep up with a moving message on a slow machine.
+  await request(player).evaluate((message) => {
+    for (const detail of [1, 2]) message.dispatchEvent(new MouseEvent('click', { bubbles: true, detail }));
+  });
   await expect(player.handle(/^Drop /), 'the second tap doesn’t release it').toHaveCount(1);
 
   const before = (await player.view()).event;
   await player.lessonButton('Five').click();
-  await expect(player.lessonButton('Five')).toHaveAttribute('aria-pressed', 'true');
   await expect.poll(async () => (await player.view()).event).toBeGreaterThan(before + 1);
   await expect(player.handle(/^Drop /)).toHaveCount(1);
 });

@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import { expect, test } from '../pages/fixtures';
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
-const dares = (page: Page) => page.getByRole('list', { name: 'Dares' }).getByRole('listitem');
+const dares = (page: Page) => page.getByRole('list', { name: 'Dares' }).locator('> li');
 
 test('a sandbox opens as a running playground', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
   await page.goto('sandbox/raft/');
@@ -14,6 +14,17 @@ test('a sandbox opens as a running playground', { tag: ['@core', '@desktop', '@p
   await expect.poll(async () => (await player.view()).event).toBeGreaterThan(event);
   await button(page, 'Crash S1').click();
   await expect(dares(page).first()).toHaveClass(/met/, { timeout: 30_000 });
+});
+
+test('the current dare lists its conditions, and another can be picked', async ({ page, player }) => {
+  await page.goto('sandbox/ben-or/?at=0');
+  await player.ready();
+  await button(page, 'Flip a coin').click();
+  await expect(page.getByRole('list', { name: 'Conditions' }).getByRole('listitem')).toHaveText([/: met$/, /: not met$/]);
+  await button(page, 'Get a decision without the coin.').click();
+  await expect(dares(page).nth(1)).toContainText('needs a fresh run');
+  await page.getByRole('button', { name: /^Reset: / }).click();
+  await expect(dares(page).nth(1)).toContainText('The coin has never been turned on: met');
 });
 
 for (const [reason, query, reducedMotion] of [

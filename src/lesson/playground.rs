@@ -18,12 +18,12 @@ const MAX_SEGMENTS: usize = 3;
 
 #[component]
 pub fn PlaygroundPane(player: LessonPlayer, dares: Vec<Goal>, controls: Vec<Control>) -> impl IntoView {
-    let (has_dares, is_outage) = (!dares.is_empty(), player.lesson().is_outage());
+    let has_dares = !dares.is_empty();
     let dares = dares.into_iter().enumerate().map(|(index, goal)| dare(player, index, goal)).collect_view();
     let controls =
         controls.into_iter().enumerate().map(|(index, it)| control(player, index, it)).collect_view();
     view! {
-        <ul class="dares" class:briefed=is_outage role="list" aria-label=tr!("Dares") hidden=!has_dares>{dares}</ul>
+        <ul class="dares" role="list" aria-label=tr!("Dares") hidden=!has_dares>{dares}</ul>
         <div class="controls">{controls}</div>
     }
 }

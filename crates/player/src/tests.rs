@@ -1,3 +1,4 @@
+mod dares;
 mod hands;
 mod puzzles;
 mod questions;

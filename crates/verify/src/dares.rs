@@ -7,7 +7,7 @@ use std::mem::discriminant;
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::runs::run_script;
 use faultline_course::{Goal, Lesson, Playground, Settings, plain_text};
-use faultline_model::{Duration, Purpose, Rng};
+use faultline_model::{Cast, Duration, Kind, Purpose, Rng};
 use faultline_player::Watcher;
 use faultline_player::moves::move_keys;
 use faultline_player::prepare::prepare_setup;
@@ -25,16 +25,19 @@ const READING_SECONDS: f64 = 60.0;
 /// The number of moments at which a solution is tried, since it may depend on the phase of the background traffic.
 const RETRIES: u32 = 24;
 const RETRY_SECONDS: f64 = 0.43;
+/// The time that a result may take to follow its last move.
+const RESULT_SECONDS: f64 = 5.0;
 const RANDOM_PLAYS: u32 = 40;
 const MOVES_PER_PLAY: u32 = 3;
 /// The number of the random plays that may earn the last dare.
 const MAX_LUCKY_PLAYS: usize = 10;
 /// The most events in one wait.
 const MAX_WAIT_EVENTS: u32 = 20_000;
-/// The most events for one line of a solution, which may be waiting for something that no longer happens.
-const MAX_LINE_EVENTS: u32 = 5_000;
+/// The most events for a `run until`, which may be waiting for something that no longer happens.
+const MAX_UNTIL_EVENTS: u32 = 1_500;
 
-/// Checks the goals of a step's playground. Tries only `percent` of the single moves and the random plays.
+/// Checks the goals of a step's playground. A sample tries only `percent` of the single moves and the random plays, and
+/// doesn't repeat the solutions later in the run.
 pub(super) fn check_dares(lesson: &Lesson, index: usize, percent: u32, report: &mut Report) {
     let step = &lesson.steps[index];
     let Some(playground) = step.playground.as_ref().filter(|_| !step.goals.is_empty()) else { return };
@@ -63,10 +66,10 @@ pub(super) fn check_dares(lesson: &Lesson, index: usize, percent: u32, report: &
         if !playground.rules.requests.is_empty() {
             record("background traffic", check_requests(&start, dare));
         }
-        if !playground.waits && !dare.needs_reset {
+        if percent == 100 && !playground.waits && !dare.needs_reset {
             record("after a minute", check_late(&idle, dare));
         }
-        if step.has_dares() {
+        if percent == 100 && step.has_dares() {
             record("in order", check_next(&mut in_order, &start, dare));
         }
     }
@@ -166,7 +169,7 @@ fn check_luck(start: &Play<'_>, last: &Goal, percent: u32) -> Result<String, Str
             let kinds = play.moves();
             names.extend(kinds.get(below(kinds.len())).map(|kind| play.make(&kind[below(kind.len())])));
         }
-        play.wait(LINGER_SECONDS / 3.0);
+        play.wait(RESULT_SECONDS);
         play.has_earned(last).then(|| names.join("; "))
     };
     let wins: Vec<String> = (0..plays).filter_map(lucky_moves).collect();
@@ -175,6 +178,22 @@ fn check_luck(start: &Play<'_>, last: &Goal, percent: u32) -> Result<String, Str
         return Err(format!("{summary}, such as [{}]; at most {MAX_LUCKY_PLAYS} may", wins[0]));
     }
     Ok(summary)
+}
+
+/// Returns `script` with each server's name replaced by that of the one `shift` places later among those of its role.
+fn rotate(script: &str, cast: &Cast, shift: usize) -> String {
+    let rename = |word: &str| {
+        let node = cast.of_kind(Kind::Server).find(|&node| cast.name(node) == word)?;
+        let peers: Vec<_> =
+            cast.of_kind(Kind::Server).filter(|&it| cast.role(it) == cast.role(node)).collect();
+        Some(cast.name(peers[(peers.iter().position(|&it| it == node)? + shift) % peers.len()]))
+    };
+    let is_separator = |it: char| !it.is_alphanumeric();
+    let pieces = script.split_inclusive(is_separator).flat_map(|piece| {
+        let (word, separator) = piece.split_at(piece.trim_end_matches(is_separator).len());
+        [rename(word).unwrap_or(word), separator]
+    });
+    pieces.collect()
 }
 
 /// A learner's move in a playground.
@@ -241,7 +260,8 @@ impl Play<'_> {
     fn perform(&mut self, lines: &[&str]) {
         for line in lines {
             let from = self.timeline.cursor();
-            let mut ahead = copy(&self.timeline).with_event_limit(from + MAX_LINE_EVENTS);
+            let limit = if line.starts_with("run until") { MAX_UNTIL_EVENTS } else { MAX_WAIT_EVENTS };
+            let mut ahead = copy(&self.timeline).with_event_limit(from + limit);
             if run_script(&mut ahead, line).is_err() {
                 continue;
             }
@@ -266,11 +286,22 @@ impl Play<'_> {
 
     /// Returns a run in which a dare's solution has earned it, starting now or in the next few seconds.
     fn solve(&self, dare: &Goal) -> Option<Self> {
-        let mut waiting = self.clone();
-        (0..RETRIES).find_map(|_| {
-            let play = waiting.after(&move_keys(&dare.solution));
-            waiting.wait(RETRY_SECONDS);
+        let attempt = |mut play: Self, script: &str| {
+            play.perform(&move_keys(script));
+            play.wait(if play.has_earned(dare) { RESULT_SECONDS } else { LINGER_SECONDS });
             play.has_earned(dare).then_some(play)
+        };
+        // Another server may have become the leader, and the learner would aim at that one.
+        let cast = self.timeline.world().cast();
+        let mut scripts: Vec<String> =
+            (0..cast.len()).map(|shift| rotate(&dare.solution, cast, shift)).collect();
+        scripts.truncate(1 + scripts[1..].iter().take_while(|it| **it != dare.solution).count());
+        let mut waiting = self.clone();
+        scripts.iter().find_map(|script| attempt(self.clone(), script)).or_else(|| {
+            (1..RETRIES).find_map(|_| {
+                waiting.wait(RETRY_SECONDS);
+                attempt(waiting.clone(), &dare.solution)
+            })
         })
     }
 

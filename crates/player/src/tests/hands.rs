@@ -39,7 +39,7 @@ fn open(step: usize) -> Driver {
     Driver::new(&LESSON, step).unwrap()
 }
 
-fn handle(gesture: Gesture) -> Touch {
+pub(super) fn handle(gesture: Gesture) -> Touch {
     Touch::Use(OpenMove { gesture, stop: 0 })
 }
 
@@ -51,15 +51,15 @@ impl Driver {
         self.send(Input::Advise(inquiry, advice.unwrap())).unwrap();
     }
 
-    fn gestures(&self) -> Vec<Gesture> {
+    pub(super) fn gestures(&self) -> Vec<Gesture> {
         self.scene().handles.iter().map(|handle| handle.gesture).collect()
     }
 
-    fn wait(&mut self, seconds: u32) {
+    pub(super) fn wait(&mut self, seconds: u32) {
         (0..seconds * 10).for_each(|_| self.tick(100.0).unwrap());
     }
 
-    fn has_met(&self, goal: &str) -> bool {
+    pub(super) fn has_met(&self, goal: &str) -> bool {
         self.player.settled_runner().goal_cost(goal).is_some()
     }
 }

@@ -3,6 +3,7 @@
 mod answers;
 mod authoring;
 mod compiler;
+mod dares;
 mod editor;
 mod incidents;
 mod lessons;

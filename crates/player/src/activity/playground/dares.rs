@@ -107,7 +107,7 @@ impl Dares {
             run.hold(STAR_HOLD_MS);
         }
         if !cx.step().has_dares() {
-            cx.show(Feedback::Win);
+            cx.celebrate();
         }
         let verdict = plain_text(&cx.step().goals[dare].explanation);
         cx.show(Feedback::Verdict(tr!("Done. {verdict}")));

@@ -1,0 +1,121 @@
+//! Plays a playground's dares, running and paused.
+
+use std::sync::Arc;
+
+use faultline_course::compile;
+use faultline_model::NodeId;
+use faultline_scene::{Gesture, Target, Tone, Travel};
+
+use super::hands::handle;
+use crate::activity::Dares;
+use crate::rehearsal::Driver;
+use crate::{AttemptInput, Command, Input, PlaygroundInput, Touch};
+
+const LESSON: &str = include_str!("dares.md");
+const S1: NodeId = NodeId(0);
+const S2: NodeId = NodeId(1);
+
+fn open(text: &str) -> Driver {
+    Driver::new(&Arc::new(compile("dares.md", text).unwrap()), 0).unwrap()
+}
+
+fn dares(driver: &Driver) -> &Dares {
+    driver.player.playground().unwrap().dares()
+}
+
+/// Pauses the run, and has S1 send two writes to each follower.
+fn paused_with_writes(text: &str) -> Driver {
+    let mut driver = open(text);
+    driver.is_playing = false;
+    driver.send(Input::Seek).unwrap();
+    (0..2).for_each(|_| driver.send(handle(Gesture::Request(S1, 0))).unwrap());
+    driver
+}
+
+#[test]
+fn near_miss_names_the_missing_condition_until_a_move_supplies_it() {
+    let mut driver = open(LESSON);
+    driver.send(handle(Gesture::Crash(S1))).unwrap();
+    driver.wait(1);
+    assert!(dares(&driver).near_miss().unwrap().contains("S2 is down"));
+    driver.send(handle(Gesture::Crash(S2))).unwrap();
+    assert_eq!(dares(&driver).near_miss(), None);
+    assert_eq!(driver.player.checklist(0, &driver.timeline), [true, false]);
+}
+
+#[test]
+fn star_holds_its_frame_and_its_explanation_yields_to_a_later_move() {
+    let mut driver = open(LESSON);
+    driver.send(Touch::Split(vec![S1])).unwrap();
+    assert!((0..200).any(|_| driver.tick(100.0).is_ok() && driver.has_met("both")));
+    let cursor = driver.timeline.cursor();
+    driver.wait(1);
+    assert_eq!(driver.timeline.cursor(), cursor);
+    driver.send(handle(Gesture::Heal)).unwrap();
+    driver.wait(5);
+    assert_eq!(dares(&driver).current(), 1);
+    driver.send(Touch::Split(vec![S1])).unwrap();
+    assert_eq!(dares(&driver).current(), 0);
+}
+
+#[test]
+fn picked_dare_survives_a_reset() {
+    let mut driver = open(LESSON);
+    driver.send(PlaygroundInput::Pick(1)).unwrap();
+    assert!(!dares(&driver).is_run_fresh());
+    driver.send(AttemptInput::Reset).unwrap();
+    assert!(dares(&driver).current() == 1 && dares(&driver).is_run_fresh());
+}
+
+#[test]
+fn paused_messages_wait_and_a_tap_delivers_one() {
+    let mut driver = paused_with_writes(LESSON);
+    let messages = driver.scene().messages;
+    assert!(messages.iter().all(|it| matches!(it.travel, Travel::Waiting(_))));
+    let id = messages[0].id;
+    assert!(driver.gestures().contains(&Gesture::Drop(id)));
+    driver.send(Touch::Tap(Target::Message(id))).unwrap();
+    assert!(!driver.is_playing && driver.scene().messages.iter().all(|it| it.id != id));
+    driver.is_playing = true;
+    driver.tick(1.0).unwrap();
+    assert!(driver.scene().messages.iter().all(|it| matches!(it.travel, Travel::Moving(..))));
+}
+
+#[test]
+fn pausing_allows_no_loss_or_reordering_without_catch() {
+    let mut driver = paused_with_writes(&LESSON.replace("catch, ", ""));
+    let last = driver.scene().messages.iter().rfind(|it| it.to == S2).unwrap().id;
+    assert!(!driver.gestures().contains(&Gesture::Drop(last)));
+    driver.send(Touch::Tap(Target::Message(last))).unwrap();
+    assert!(driver.scene().messages.iter().all(|it| it.to != S2));
+}
+
+#[test]
+fn waiting_playground_starts_with_the_first_move() {
+    let mut driver = open(&LESSON.replace("faults:", "waits: true\nfaults:"));
+    assert!(!driver.is_playing);
+    driver.send(handle(Gesture::Crash(S2))).unwrap();
+    assert!(driver.is_playing);
+    driver.send(AttemptInput::Reset).unwrap();
+    assert!(!driver.is_playing);
+}
+
+#[test]
+fn second_partition_says_that_it_replaces_the_first() {
+    let mut driver = open(LESSON);
+    [S1, S2].into_iter().for_each(|node| driver.send(Touch::Split(vec![node])).unwrap());
+    assert_eq!(driver.remarks, ["This partition replaces the previous one"]);
+}
+
+#[test]
+fn old_violation_says_that_it_is_old() {
+    let mut driver = open(&LESSON.replace("fire S1 election\nrun 45ms", "run 1ms"));
+    let script = "fire S1 election\nfire S2 election\ndeliver S1->S3 RequestVote\ncrash S3\nrestart S3\n\
+        deliver S2->S3 RequestVote\ndeliver S3->S1 RequestVoteReply\ndeliver S3->S2 RequestVoteReply";
+    driver.execute(script.lines().map(|line| Command::Perform(line.to_owned())).collect()).unwrap();
+    let news = driver.scene().banner.unwrap();
+    driver.wait(15);
+    let later = driver.scene().banner.unwrap();
+    assert_eq!((news.tone, later.tone), (Tone::Bad, Tone::Warn));
+    assert_eq!(later.text, format!("Earlier: {}", news.text));
+}
