@@ -58,8 +58,11 @@ pub(super) fn causal_order(global: &Global<'_>) -> Verdict {
             let dependencies = author.position(message.id).map_or(&[][..], |end| &author.delivered[..end]);
             let is_out_of_order = |dependency: &&Delivered| match receiver.position(dependency.id) {
                 Some(position) => position > index,
-                // A missing entry only proves non-delivery if the log hasn't been truncated.
-                None => receiver.delivered.len() < MAX_LOG_LEN,
+                // Once the log has been truncated, only the vector clock proves non-delivery.
+                None => {
+                    receiver.delivered.len() < MAX_LOG_LEN
+                        || receiver.vector.count(dependency.id.author) < dependency.id.number
+                }
             };
             if let Some(dependency) = dependencies.iter().find(is_out_of_order) {
                 let reason = tr!(

@@ -4,7 +4,7 @@ use faultline_model::prelude::*;
 use faultline_model::{Graph, GraphEdge};
 
 use super::file_system::{PerDirectory, listing};
-use super::properties::check_atomic_rename;
+use super::properties::{check_atomic_rename, check_cache_coherent, is_still_torn};
 use super::{
     Block, DISCARD, Directory, FREE_LOCKS, Frangipani, Global, Hold, Knobs, LockServer, Mode, Msg, Op, Petal,
     Record, SKIP, Timer, Update, WORKSTATION, Workstation,
@@ -83,11 +83,9 @@ impl ProtocolDisplay for Frangipani {
     }
 
     fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
-        if let Err(torn) = check_atomic_rename(global) {
-            return Some(SystemVerdict::new(Tone::Bad, torn.reason, &torn.nodes));
-        }
-        if !global.is_safe() {
-            return None;
+        let torn = check_atomic_rename(global).err();
+        if let Some(torn) = torn.as_ref().filter(|_| is_still_torn(global)) {
+            return Some(SystemVerdict::new(Tone::Bad, torn.reason.as_str(), &torn.nodes));
         }
         let mut verdict = SystemVerdict::new(Tone::Good, tr!("Nobody has read a stale copy"), &[]);
         for (id, node, _) in global.nodes() {
@@ -95,8 +93,19 @@ impl ProtocolDisplay for Frangipani {
             match node {
                 Self::Workstation(workstation) => {
                     if conditions.is_running(id) && workstation.is_dirty() {
-                        let text =
-                            tr!("{name} has a change that is only in the cache", name = global.name(id));
+                        let name = global.name(id);
+                        let is_durable = |directory: &Directory| {
+                            let entry = &workstation.cache[*directory];
+                            !entry.dirty
+                                || entry
+                                    .block
+                                    .as_ref()
+                                    .is_none_or(|it| it.version <= global.ghost.durable[*directory])
+                        };
+                        let text = match Directory::ALL.iter().all(is_durable) {
+                            true => tr!("{name}’s change would now survive a crash"),
+                            false => tr!("{name} has a change that is only in the cache"),
+                        };
                         verdict = SystemVerdict::new(Tone::Neutral, text, &[]);
                     }
                 }
@@ -119,7 +128,14 @@ impl ProtocolDisplay for Frangipani {
                 Self::Petal(_) => {}
             }
         }
-        Some(verdict)
+        if torn.is_some() && check_cache_coherent(global).is_ok() {
+            return Some(SystemVerdict::new(
+                Tone::Warn,
+                tr!("Earlier, a crash left a rename half done"),
+                &[],
+            ));
+        }
+        global.is_safe().then_some(verdict)
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {

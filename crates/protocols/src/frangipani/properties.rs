@@ -34,7 +34,7 @@ pub struct Ghost {
     /// The version of each block on Petal.
     on_disk: PerDirectory<u64>,
     /// The highest version of each block on Petal, counting the logs.
-    durable: PerDirectory<u64>,
+    pub(super) durable: PerDirectory<u64>,
     /// The leases that haven't been recovered, and whether each has expired.
     leases: Vec<(Lease, bool)>,
     /// The renames made under those leases that aren't completely on disk.
@@ -140,7 +140,7 @@ pub(super) fn all() -> Vec<Property<Frangipani>> {
     ]
 }
 
-fn check_cache_coherent(global: &Global<'_>) -> Verdict {
+pub(super) fn check_cache_coherent(global: &Global<'_>) -> Verdict {
     let Some((node, directory)) = global.ghost.stale else { return Ok(()) };
     violation(tr!("{name} used a stale copy of {directory}/", name = global.name(node)), &[node])
 }
@@ -154,6 +154,17 @@ pub(super) fn check_atomic_rename(global: &Global<'_>) -> Verdict {
         tr!("{name}'s rename left {file} in both directories")
     };
     violation(reason, &[lease.holder])
+}
+
+/// Returns `true` if the disk is still as a torn rename left it, with the file in both directories or in neither.
+pub(super) fn is_still_torn(global: &Global<'_>) -> bool {
+    let Some((Rename { file, .. }, is_removed)) = &global.ghost.torn else { return false };
+    global.nodes().any(|(_, node, _)| {
+        let Frangipani::Petal(petal) = node else { return false };
+        Directory::ALL
+            .iter()
+            .all(|&directory| petal.blocks[directory].files.contains_key(file) != *is_removed)
+    })
 }
 
 fn check_no_rollback(global: &Global<'_>) -> Verdict {

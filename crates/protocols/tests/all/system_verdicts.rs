@@ -147,3 +147,17 @@ fn data_systems_report_what_is_lost() {
         ("run until job.passes = 4", Good),
     ]);
 }
+
+#[test]
+fn frangipani_describes_the_disk_as_it_is_now() {
+    let half_moved = "set activity = 0s\ninvoke W1 rename todo/essay done\nrun 200ms\ninvoke W1 sync\nrun until disk.todo = empty";
+    let logged = run::<frangipani::Frangipani>(&format!(
+        "protocol frangipani\nset latency = constant 10ms\n{half_moved}"
+    ));
+    assert_eq!(system_verdict(logged.world()).text, "W1’s change would now survive a crash");
+    assert_tones::<frangipani::Frangipani>(&[
+        (&format!("set log = off\n{half_moved}"), Neutral),
+        ("crash W1\nrun until recovery.completed = 1", Bad),
+        ("invoke W2 write todo/essay=new\nrun 200ms\ninvoke W2 sync\nrun 200ms", Warn),
+    ]);
+}
