@@ -1,7 +1,7 @@
 //! The text beside a playground: its dares and its controls.
 
 use faultline_course::{Control, Goal, plain_text};
-use faultline_player::activity::{Dares, PlaygroundState};
+use faultline_player::activity::Dares;
 use faultline_player::runner::LessonRunner;
 use faultline_player::{AttemptInput, Input, Player, PlaygroundInput};
 
@@ -65,8 +65,6 @@ fn progress(player: LessonPlayer, index: usize, goal: &Goal) -> View {
     let near_miss = Memo::new(move |_| read_dares(player, |it| it.near_miss().map(str::to_owned)).flatten());
     let asks_for_reset =
         Memo::new(move |_| needs_reset && read_dares(player, Dares::is_run_fresh) == Some(false));
-    let is_waiting =
-        Memo::new(move |_| player.test(|it, _| it.playground().is_some_and(PlaygroundState::is_waiting)));
     let has_help = !use_restrictions().disables(Feature::Hints);
     let button = move || {
         let (label, input) = match hint_count.get() < total_hints {
@@ -82,12 +80,8 @@ fn progress(player: LessonPlayer, index: usize, goal: &Goal) -> View {
             Some(view! { <p class="dare-alert">{tr!("This dare needs a fresh run, so reset first.")}</p> })
         } else if let Some(text) = near_miss.get() {
             Some(view! { <p class="dare-alert">{text}</p> })
-        } else if let Some(hint) = hints.iter().take(hint_count.get()).next_back() {
-            Some(view! { <p>{line(hint)}</p> })
         } else {
-            is_waiting
-                .get()
-                .then(|| view! { <p>{tr!("The run starts with your first move, or with Play.")}</p> })
+            hints.iter().take(hint_count.get()).next_back().map(|hint| view! { <p>{line(hint)}</p> })
         }
     };
     view! { {button} <Checklist player goal=index conditions/> {advice} }

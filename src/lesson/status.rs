@@ -2,7 +2,7 @@
 
 use faultline_course::{Step, StepPane, plain_text};
 use faultline_player::Player;
-use faultline_player::activity::OrderingState;
+use faultline_player::activity::{OrderingState, PlaygroundState};
 use faultline_player::runner::{LessonRunner, Screen};
 
 use crate::session::{AnswerStatus, GoalStatus, LessonStatus, StageConfig};
@@ -21,7 +21,8 @@ pub fn stage_config(player: &Player) -> StageConfig {
         refusal: player.question().refusal(),
         labels: lesson.labels_at(index),
         pauses_time: player.task().is_some(),
-        awaits_move: player.task().is_some_and(|it| !it.is_over() && !it.is_won() && it.dead_end().is_none()),
+        awaits_move: player.playground().is_some_and(PlaygroundState::is_waiting)
+            || player.task().is_some_and(|it| !it.is_over() && !it.is_won() && it.dead_end().is_none()),
         show_diagram: step.is_some_and(|step| step.show == Some(StepPane::Diagram)),
         show_ordering: player.ordering().is_some(),
         solves_ordering: player.ordering() == Some(OrderingState::Revealed),
