@@ -498,7 +498,8 @@ impl Checker {
             Some(Task::Verdicts(step)) => verdicts::check_step(lesson, step, report),
             Some(Task::RandomPlay(step)) => interaction::check_play(lesson, step, *play_percent, report),
             Some(Task::FirstMoves(step)) => first_moves::check(lesson, step, report),
-            Some(Task::ImpatientPlay(step) | Task::Dares(step)) => {
+            Some(Task::Dares(step)) => dares::check_dares(lesson, step, *play_percent, report),
+            Some(Task::ImpatientPlay(step)) => {
                 interaction::check_impatient_play(lesson, step, *play_percent, report)
             }
             Some(Task::Text) => {
