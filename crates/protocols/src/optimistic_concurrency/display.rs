@@ -34,7 +34,9 @@ impl ProtocolDisplay for OptimisticConcurrency {
     }
 
     fn verdict(global: &Global<'_>, _: &dyn Conditions) -> Option<SystemVerdict> {
-        if let [first, second, ..] = &global.ghost.cycle[..] {
+        let is_retrying = coordinators(global).any(|(_, it)| it.retries() > 0);
+        // An anomaly stays in the history for good, so it yields to a conflict that is going on now.
+        if !is_retrying && let [first, second, ..] = &global.ghost.cycle[..] {
             let text = if global.ghost.cycle.iter().all(|edge| edge.key == first.key) {
                 tr!("An update was lost: one write overwrote another")
             } else {
@@ -46,7 +48,7 @@ impl ProtocolDisplay for OptimisticConcurrency {
                 &[first.from.coordinator, second.from.coordinator],
             ));
         }
-        if !global.is_safe() {
+        if !is_retrying && !global.is_safe() {
             return None;
         }
         let troubled =
@@ -156,13 +158,14 @@ pub(super) fn total(global: &Global<'_>, method: Mode, stage: Stage) -> u64 {
     side.map(|coordinator| global.ghost.trace.0.total(coordinator, stage)).sum()
 }
 
-/// Returns an object's value, tagged with its version if anything checks versions.
+/// Returns an object's value, tagged with its version if writes are checked. Otherwise, two concurrent writes
+/// install the same version, so it no longer counts them.
 fn object_card(key: &str, object: &Object, knobs: &Knobs) -> Card {
     let card = match knobs.units {
         Units::Numbers => Card::new(format!("{key}={}", object.value)).epoch(object.version),
         units => Card::new(units.format(object.value)).hue(Hue::Slate),
     };
-    if knobs.check_writes || knobs.validate_reads { card.tag(format!("v{}", object.version)) } else { card }
+    if knobs.check_writes { card.tag(format!("v{}", object.version)) } else { card }
 }
 
 /// Returns the read set. Values with units don't name their objects, so each of those gets a row.

@@ -2,7 +2,7 @@
 
 use faultline_model::prelude::*;
 
-use super::properties::honest;
+use super::properties::{agreement, correct_results, has_equivocated, honest};
 use super::replica::Phase;
 use super::{Client, Global, Knobs, Msg, Pbft, Replica, Request, Traitor, primary, quorum};
 
@@ -21,9 +21,7 @@ impl ProtocolDisplay for Pbft {
     }
 
     fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
-        if !global.is_safe() {
-            return None;
-        }
+        correct_results(global).ok()?;
         let running = || honest(global).filter(|it| conditions.is_running(it.id));
         let quorum = quorum(global.params, global.cast);
         let has_quorum =
@@ -34,6 +32,8 @@ impl ProtocolDisplay for Pbft {
         let proposals = || running().filter(|it| it.view == view).filter_map(|it| it.accepted().next_back());
         let (tone, text, nodes) = if !running().any(|it| has_quorum(it.id)) {
             (Tone::Bad, tr!("Too few servers for a quorum: requests have stopped").to_owned(), vec![])
+        } else if agreement(global).is_err() {
+            (Tone::Bad, tr!("Honest servers have committed different requests").to_owned(), vec![])
         } else if running().filter(|it| !it.is_changing_view).count() < quorum {
             (Tone::Warn, tr!("Requests wait while the servers replace the primary").to_owned(), vec![id])
         } else if proposals().any(|a| proposals().any(|b| a.0 == b.0 && a.1 != b.1)) {
@@ -57,12 +57,14 @@ impl ProtocolDisplay for Pbft {
             Msg::NewView { view, .. } => MessageLabel::new("New-view", view, Hue::Blue),
         }
     }
+
     /// Returns these observables, all about the honest replicas:
     ///
     /// - `first.accepted`, `first.prepared` and `first.committed`, the number of them that have reached each
     ///   phase for sequence number 1. The first counts only the current view.
     /// - `view.changing`, the number that are between views
     /// - `view.number` and `view.primary`, for the latest view that one of them is working in
+    /// - `view.equivocated`, whether a backup has accepted a proposal that differs from its primary's log
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let count = |name, test: fn(&Replica) -> bool| {
             Observable::new(name, honest(global).filter(|it| test(it)).count())
@@ -74,6 +76,7 @@ impl ProtocolDisplay for Pbft {
             count("first.committed", |it| it.committed.contains_key(&1)),
             count("view.changing", |it| it.is_changing_view),
             Observable::new("view.number", view),
+            Observable::new("view.equivocated", honest(global).any(|it| has_equivocated(global, it))),
             Observable::new("view.primary", global.name(primary(view, global.cast))),
         ]
     }

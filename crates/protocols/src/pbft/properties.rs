@@ -2,7 +2,7 @@
 
 use faultline_model::prelude::*;
 
-use super::{Client, Global, Pbft, Replica, Request};
+use super::{Client, Global, Pbft, Replica, Request, primary};
 
 pub(super) fn all() -> Vec<Property<Pbft>> {
     vec![
@@ -30,9 +30,23 @@ pub(super) fn honest<'a>(global: &Global<'a>) -> impl Iterator<Item = &'a Replic
     })
 }
 
-fn agreement(global: &Global<'_>) -> Verdict {
+/// Returns `true` if `replica` is a primary that has told a backup something other than what it logged itself.
+///
+/// A replica with a Byzantine behavior runs the honest code, so only its messages give it away.
+pub(super) fn has_equivocated(global: &Global<'_>, replica: &Replica) -> bool {
+    let contradicts = |backup: &Replica| {
+        backup.accepted().any(|(sequence, request, _)| {
+            let logged = replica.log.get(&(replica.view, sequence)).and_then(|it| it.request.as_ref());
+            logged.is_some_and(|logged| logged != request)
+        })
+    };
+    primary(replica.view, global.cast) == replica.id
+        && honest(global).filter(|it| it.view == replica.view).any(contradicts)
+}
+
+pub(super) fn agreement(global: &Global<'_>) -> Verdict {
     let mut first: SortedMap<u64, (NodeId, &Request)> = SortedMap::new();
-    for replica in honest(global) {
+    for replica in honest(global).filter(|it| !has_equivocated(global, it)) {
         for (&sequence, request) in replica.committed.iter() {
             let (other, expected) = *first.entry(sequence).or_insert((replica.id, request));
             if expected != request {
@@ -45,7 +59,7 @@ fn agreement(global: &Global<'_>) -> Verdict {
     Ok(())
 }
 
-fn correct_results(global: &Global<'_>) -> Verdict {
+pub(super) fn correct_results(global: &Global<'_>) -> Verdict {
     for (id, node, _) in global.nodes() {
         let Pbft::Client(Client { accepted: Some((request, result)), .. }) = node else { continue };
         let index = result.checked_sub(1).and_then(|index| usize::try_from(index).ok());

@@ -121,9 +121,11 @@ impl ProtocolDisplay for Raft {
     /// - `leader.name` and `leader.term`, for the most recent term that elected a leader
     /// - `election.failed`, the terms since the last one that elected a leader
     /// - `servers.down`, the number of crashed servers
-    /// - `requests.wait-ms`, how long requests have been going unanswered
     /// - `log.committed`, the highest index that any leader has committed
     /// - `log.stuck`, whether a leader's log ends in an uncommitted entry from an earlier term that a majority stores
+    /// - `log.lag`, the number of entries by which the shortest log trails the longest
+    /// - `log.conflict`, whether two logs have different entries at the same index
+    /// - `log.at-risk`, whether a log conflicts with the committed entries, and ends in a later term
     /// - `log.overwritten`, the number of servers that have had to replace an entry, and `log.lost`, a committed entry
     ///   that one of them replaced
     /// - `s1.term`, `s1.last-index`, `s1.last-entry` and `s1.overwritten` (the entry that it most
@@ -132,7 +134,9 @@ impl ProtocolDisplay for Raft {
         let elected = global.ghost.leaders.last_key_value();
         let leader_term = elected.map_or(0, |(&term, _)| term);
         let down = global.nodes().filter(|(_, node, is_up)| !is_up && !matches!(node, Raft::Client(_)));
-        let unanswered = global.history.iter().rev().take_while(|record| record.returned.is_none()).last();
+        let committed = &global.ghost.committed_log;
+        let logs = || servers(global).filter_map(|(_, server)| Some(&server?.log));
+        let lengths = || logs().map(Log::last_index);
         let overwriters = servers(global).filter(|(_, it)| it.is_some_and(|it| it.overwritten.0.is_some()));
         let text =
             |entry: Option<&Entry>| entry.map_or_else(|| "none".to_owned(), |it| short_text(&it.command));
@@ -144,12 +148,14 @@ impl ProtocolDisplay for Raft {
             Observable::new("leader.term", leader_term),
             Observable::new("election.failed", latest_term(global).saturating_sub(leader_term)),
             Observable::new("servers.down", down.count()),
-            Observable::new(
-                "requests.wait-ms",
-                unanswered.map_or(0, |it| (global.now.0 - it.invoked.0) / 1_000),
-            ),
-            Observable::new("log.committed", global.ghost.committed_log.last_index()),
+            Observable::new("log.committed", committed.last_index()),
             Observable::new("log.stuck", is_stuck(global)),
+            Observable::new("log.lag", lengths().max().unwrap_or(0) - lengths().min().unwrap_or(0)),
+            Observable::new("log.conflict", logs().any(|a| logs().any(|b| conflict(a, b)))),
+            Observable::new(
+                "log.at-risk",
+                logs().any(|log| conflict(log, committed) && log.last_term() > committed.last_term()),
+            ),
             Observable::new("log.overwritten", overwriters.count()),
             Observable::new("log.lost", text(verdict::lost_entry(global).map(|(_, entry)| entry))),
         ];
@@ -345,6 +351,12 @@ fn is_stuck(global: &Global<'_>) -> bool {
             && leader.log.last_term() < term
             && copies > states().count() / 2
     })
+}
+
+/// Returns `true` if two logs differ at some index. By the Log Matching Property, the last one that both have decides.
+fn conflict(a: &Log, b: &Log) -> bool {
+    let index = a.last_index().min(b.last_index());
+    a.term(index).zip(b.term(index)).is_some_and(|(a, b)| a != b)
 }
 
 /// Returns the highest term that any server has reached.

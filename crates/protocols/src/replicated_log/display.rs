@@ -65,9 +65,6 @@ pub(crate) fn verdict<P: LogProtocol>(
     conditions: &dyn Conditions,
     standing: fn(&P) -> Option<(u64, bool)>,
 ) -> SystemVerdict {
-    if let Some((slot, _)) = &global.ghost.conflict {
-        return SystemVerdict::new(Tone::Bad, tr!("The command chosen for slot {slot} was overwritten"), &[]);
-    }
     let running = global.nodes().filter(|&(id, ..)| conditions.is_running(id));
     let servers: Vec<_> = running.filter_map(|(id, node, _)| Some((id, standing(node)?))).collect();
     // A server rejects a leader whose epoch is older than its own.
@@ -75,13 +72,15 @@ pub(crate) fn verdict<P: LogProtocol>(
         let peers = servers.iter().filter(|&&(peer, _)| peer == id || conditions.are_connected(id, peer));
         peers.filter(|(_, (own, _))| *own <= epoch).count() >= global.cast.majority()
     };
+    if !servers.iter().any(|&(id, _)| has_majority(id, u64::MAX)) {
+        return SystemVerdict::new(Tone::Bad, tr!("No majority: writes have stopped"), &[]);
+    }
+    if let Some((slot, _)) = &global.ghost.conflict {
+        return SystemVerdict::new(Tone::Bad, tr!("The command chosen for slot {slot} was overwritten"), &[]);
+    }
     let leaders = || servers.iter().filter(|(_, (_, leads))| *leads);
     let Some(&(id, _)) = leaders().rfind(|&&(id, (epoch, _))| has_majority(id, epoch)) else {
-        return if servers.iter().any(|&(id, _)| has_majority(id, u64::MAX)) {
-            SystemVerdict::new(Tone::Warn, tr!("No leader has a majority, so writes must wait"), &[])
-        } else {
-            SystemVerdict::new(Tone::Bad, tr!("No majority: writes have stopped"), &[])
-        };
+        return SystemVerdict::new(Tone::Warn, tr!("No leader has a majority, so writes must wait"), &[]);
     };
     let (leader, rivals) = (global.name(id), leaders().map(|&(id, _)| id).collect::<Vec<_>>());
     let is_cut_off = |client| conditions.is_running(client) && !conditions.are_connected(client, id);

@@ -52,20 +52,13 @@ impl ProtocolDisplay for Sagas {
     fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
         let orchestrator = orchestrator(global);
         if !global.is_safe() {
-            let is_canceled = |order| {
-                orchestrator.log.get(order).is_some_and(|saga| saga.phase == Phase::Ended(Outcome::Canceled))
+            let (customer, error) = billing_errors(global).pop()?;
+            let name = global.name(customer);
+            let text = match error {
+                BillingError::ExtraRefund => tr!("{name} got back more than was charged"),
+                BillingError::MissingRefund => tr!("{name} paid for an order that was canceled"),
             };
-            return service(global, Step::Charge).records.iter().find_map(|(order, record)| {
-                let name = global.name(order.customer);
-                let text = if record.compensations > record.commits {
-                    tr!("{name} got back more than was charged")
-                } else if record.commits > record.compensations && is_canceled(order) {
-                    tr!("{name} paid for an order that was canceled")
-                } else {
-                    return None;
-                };
-                Some(SystemVerdict::new(Tone::Bad, text, &[Step::Charge.service()]))
-            });
+            return Some(SystemVerdict::new(Tone::Bad, text, &[Step::Charge.service()]));
         }
         let (tone, text, nodes) = match current_phase(orchestrator) {
             _ if !conditions.is_running(ORCHESTRATOR) => {
@@ -122,12 +115,16 @@ impl ProtocolDisplay for Sagas {
         let (charges, refunds) = (payment.records.values()).fold((0, 0), |(charges, refunds), record| {
             (charges + record.commits, refunds + record.compensations)
         });
+        let errors = billing_errors(global);
+        let count = |kind| errors.iter().filter(|(_, error)| *error == kind).count();
         let mut observables = vec![
             Observable::new("saga.phase", phase),
             Observable::new("items.available", stock.stock(global.params)),
             Observable::new("items.shipped", shipping.total_items()),
             Observable::new("payments.charges", charges),
             Observable::new("payments.refunds", refunds),
+            Observable::new("payments.extra-refunds", count(BillingError::ExtraRefund)),
+            Observable::new("payments.missing-refunds", count(BillingError::MissingRefund)),
         ];
         for id in global.cast.of_kind(Kind::Client) {
             let name = format!("balance.{}", global.cast.original_name(id).to_ascii_lowercase());
@@ -135,6 +132,26 @@ impl ProtocolDisplay for Sagas {
         }
         observables
     }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum BillingError {
+    ExtraRefund,
+    MissingRefund,
+}
+
+/// Returns the orders that were billed wrongly, by customer and then oldest first.
+fn billing_errors(global: &Global<'_>) -> Vec<(NodeId, BillingError)> {
+    let mut errors = vec![];
+    for (order, record) in service(global, Step::Charge).records.iter() {
+        let phase = orchestrator(global).log.get(order).map(|saga| saga.phase);
+        if record.compensations > record.commits {
+            errors.push((order.customer, BillingError::ExtraRefund));
+        } else if record.commits > record.compensations && phase == Some(Phase::Ended(Outcome::Canceled)) {
+            errors.push((order.customer, BillingError::MissingRefund));
+        }
+    }
+    errors
 }
 
 /// Returns the phase of the first unfinished saga, or else of the last one in the log.

@@ -120,7 +120,8 @@ impl ProtocolDisplay for Spanner {
     }
 
     /// Returns the last two commit timestamps and the last read, and for each shard the state of its newest
-    /// running leader: `x.leader`, `x.epsilon-us`, `x.latest-ms`, `x.wait-us` and so on.
+    /// running leader: `x.leader`, `x.epsilon-us`, `x.latest-ms`, `x.wait-us` and so on. For `x.sent-after` and
+    /// `x.stamped-before`, see `timeline::compare_last_writes`.
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let ghost = global.ghost;
         let aborted = ghost.outcomes.values().filter(|&&outcome| outcome == Outcome::Aborted).count();
@@ -146,6 +147,10 @@ impl ProtocolDisplay for Spanner {
             let (earliest, latest) = interval.map_or((0, 0), |it| (it.earliest.0, it.latest.0));
             let name = name.to_ascii_lowercase();
             observables.push(Observable::new(format!("{name}.leader"), leader));
+            let (is_sent_after, is_stamped_before) =
+                timeline::compare_last_writes(global, shard).unwrap_or_default();
+            observables.push(Observable::new(format!("{name}.sent-after"), is_sent_after));
+            observables.push(Observable::new(format!("{name}.stamped-before"), is_stamped_before));
             for (quantity, micros) in
                 [("epsilon", epsilon), ("earliest", earliest), ("latest", latest), ("wait", wait)]
             {

@@ -155,6 +155,19 @@ fn spans(global: &Global<'_>, sharding: Sharding) -> Vec<Span> {
     global.ghost.recent.0.iter().filter_map(span).collect()
 }
 
+/// Compares the last write to `shard` with the last one to any other shard. Returns whether it was sent after that one was
+/// acknowledged, and whether it got an earlier timestamp, or `None` if either write is missing.
+pub fn compare_last_writes(global: &Global<'_>, shard: u16) -> Option<(bool, bool)> {
+    let spans = spans(global, Sharding::of(global.params, global.cast));
+    let own = spans.iter().rfind(|span| span.shard == shard)?;
+    let other = spans.iter().rfind(|span| span.shard != shard)?;
+    let timestamp =
+        |span: &Span| span.returned.and(commit_of(global, span.id)).map(|commit| commit.timestamp);
+    let is_sent_after = other.returned.is_some_and(|returned| returned <= own.invoked);
+    let is_stamped_before = timestamp(own).zip(timestamp(other)).is_some_and(|(own, other)| own < other);
+    Some((is_sent_after, is_stamped_before))
+}
+
 /// Returns the coordinator's record of a commit, with the start and end of its wait converted to true time.
 /// The conversion assumes that the coordinator's clock hasn't been set since.
 fn commit_of(global: &Global<'_>, id: TxnId) -> Option<RecentCommit> {

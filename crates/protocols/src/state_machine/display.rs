@@ -88,6 +88,25 @@ impl ProtocolDisplay for Replica {
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {
         (kind == FigureKind::Table).then(|| Figure::Table(command_table(global)))
     }
+
+    /// Publishes `replicas.same-commands`, whether all have applied the same commands in any order, and
+    /// `replicas.same-balance`.
+    fn observables(global: &Global<'_>) -> Vec<Observable> {
+        let replicas: Vec<&Replica> = global.nodes().map(|(_, replica, _)| replica).collect();
+        let commands = |replica: &Replica| -> SortedSet<(NodeId, u64)> {
+            replica.log.iter().map(|command| (command.issuer, command.number)).collect()
+        };
+        vec![
+            Observable::new(
+                "replicas.same-commands",
+                replicas.array_windows().all(|[a, b]| commands(a) == commands(b)),
+            ),
+            Observable::new(
+                "replicas.same-balance",
+                replicas.array_windows().all(|[a, b]| a.balance == b.balance),
+            ),
+        ]
+    }
 }
 
 impl Balance {

@@ -28,16 +28,21 @@ impl ProtocolDisplay for TwoPhaseCommit {
     }
 
     fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
-        if let Some((_, committed, aborted)) = find_split_outcome(global.ghost) {
-            let text =
-                tr!("Only half a transfer happened: the total is now {total}", total = total_balance(global));
-            return Some(SystemVerdict::new(Tone::Bad, text, &[committed, aborted]));
-        }
-        conservation(global).ok()?;
         let locked: Vec<NodeId> =
             participants(global).filter(|(_, it, _)| !it.prepared.is_empty()).map(|(id, ..)| id).collect();
         let has_coordinator = |id| coordinators(global.cast).any(|it| conditions.are_connected(id, it));
-        let (tone, text) = if locked.iter().any(|&id| conditions.is_running(id) && !has_coordinator(id)) {
+        let is_blocked = locked.iter().any(|&id| conditions.is_running(id) && !has_coordinator(id));
+        if !is_blocked {
+            if let Some((_, committed, aborted)) = find_split_outcome(global.ghost) {
+                let text = tr!(
+                    "Only half a transfer happened: the total is now {total}",
+                    total = total_balance(global)
+                );
+                return Some(SystemVerdict::new(Tone::Bad, text, &[committed, aborted]));
+            }
+            conservation(global).ok()?;
+        }
+        let (tone, text) = if is_blocked {
             (
                 Tone::Bad,
                 trn!(

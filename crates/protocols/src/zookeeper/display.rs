@@ -4,7 +4,7 @@ use faultline_model::prelude::*;
 
 use super::activity::{ClientActivity, ServerActivity};
 use super::client::Connection;
-use super::figures::{self, silence};
+use super::figures;
 use super::properties::{check_no_orphaned_lock, live_clients, newest_tree, servers};
 use super::zab::State;
 use super::{Call, Client, Knobs, Lock, Msg, Op, Outcome, Path, Server, Tree, Znode, ZooKeeper};
@@ -151,10 +151,7 @@ impl ProtocolDisplay for ZooKeeper {
             Observable::new("lock.holder", global.cast.format_names(&holders)),
             Observable::new("lock.znodes", queue.len()),
             Observable::new("lock.queue", global.cast.format_names(&owners)),
-            Observable::new(
-                "lock.silence",
-                owners.first().and_then(|&owner| silence(global, owner)).unwrap_or(0),
-            ),
+            Observable::new("lock.first", first_in_line(global).unwrap_or("none")),
         ];
         for (number, id) in (1..).zip(global.cast.of_kind(Kind::Client)) {
             let client = &global.display(id).client;
@@ -167,6 +164,20 @@ impl ProtocolDisplay for ZooKeeper {
         }
         observables
     }
+}
+
+/// Describes the owner of the lowest znode in the lock's queue, in one word. Returns `None` if the queue is empty.
+fn first_in_line(global: &GlobalState<'_, ZooKeeper>) -> Option<&'static str> {
+    let tree = newest_tree(global)?;
+    let session = tree.children(&Path::lock()).first()?.1.creator?;
+    let (ZooKeeper::Client(client), is_up) = (global.node)(session.client) else { return None };
+    Some(match client.lock {
+        _ if !tree.is_open(session) => "expired",
+        Lock::Releasing { .. } => "leaving",
+        _ if !is_up || client.session != session => "crashed",
+        Lock::Held { .. } => "holding",
+        _ => "waiting",
+    })
 }
 
 /// Shortens a lock znode's path to its sequence number, since the mark is too long for a label.

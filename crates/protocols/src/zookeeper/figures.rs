@@ -144,7 +144,7 @@ fn short_name(path: &Path) -> String {
 }
 
 /// Returns the whole seconds since a leader last heard of a client, by the leader's clock.
-pub(super) fn silence(global: &Global<'_>, client: NodeId) -> Option<u64> {
+fn silence(global: &Global<'_>, client: NodeId) -> Option<u64> {
     let (id, ..) = servers(global).find(|(_, server, is_up)| *is_up && server.peer.is_leading())?;
     let heard = *global.display(id).server.last_heard.get(&client)?;
     Some((global.clock)(id).monotonic(global.now).0.saturating_sub(heard.0) / Duration::secs(1).0)

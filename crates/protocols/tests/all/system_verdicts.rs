@@ -32,6 +32,29 @@ fn byzantine_protocols_report_agreement() {
 }
 
 #[test]
+fn a_lying_primary_is_not_one_of_the_honest_replicas_that_disagree() {
+    let timeline = run::<pbft::Pbft>(
+        "protocol pbft\nset traitors = 0\nset quorum = 2\nset autostart = off\nlie S1 two-faced\n\
+         invoke C1 submit ticket\nrun until violated agreement\nexpect view.equivocated = true",
+    );
+    let verdicts = timeline.world().verdicts();
+    let agreement = verdicts.iter().find(|it| it.property == "agreement").unwrap();
+    assert!(!agreement.reason.contains("S1"), "{}", agreement.reason);
+}
+
+#[test]
+fn unchecked_writes_show_no_version() {
+    let shows_version = |check_writes: &str| {
+        let timeline = run::<optimistic_concurrency::OptimisticConcurrency>(&format!(
+            "protocol optimistic-concurrency\nset think-time = 0s\nset check-writes = {check_writes}\n\
+             invoke C1 deposit 10 x\nrun until transactions.committed = 1"
+        ));
+        format!("{:?}", timeline.world().stage_view().nodes).contains("\"v1\"")
+    };
+    assert_eq!(["on", "off"].map(shows_version), [true, false]);
+}
+
+#[test]
 fn peer_to_peer_systems_report_what_can_be_reached() {
     assert_tones::<consistent_hashing::ConsistentHashing>(&[
         ("set replicas = 2\nrun 1ms", Good),
@@ -116,6 +139,8 @@ fn transactions_report_who_is_waiting() {
     assert_tones::<optimistic_concurrency::OptimisticConcurrency>(&[
         ("set think-time = 0s\nset check-writes = off\ninvoke C1 deposit 10 x", Good),
         ("invoke C2 deposit 20 x\nrun until violated serializable", Bad),
+        ("run until quiet\ntune check-writes to on\ninvoke C1 deposit 10 x\ninvoke C2 deposit 20 x", Bad),
+        ("run until transactions.retries = 1", Warn),
     ]);
     assert_tones::<frangipani::Frangipani>(&[
         ("set activity = 0s\nrun 100ms", Good),
