@@ -35,6 +35,9 @@ pub struct Labels {
     /// Whether messages keep their labels even at a constant speed.
     #[serde(skip)]
     pub keeps_envelopes: bool,
+    /// Whether playback at a constant speed hurries through stretches in which nothing visible happens.
+    #[serde(skip)]
+    pub skips_quiet_time: bool,
 }
 
 /// The placeholder for a message's payload.

@@ -384,9 +384,10 @@ impl Lesson {
     pub fn labels_at(&self, step: usize) -> Labels {
         let per_second = self.steps.get(step).and_then(|step| step.per_second);
         let labels = self.steps.get(step).and_then(|step| step.labels.as_ref()).unwrap_or(&self.labels);
-        let keeps_envelopes =
-            self.steps.get(step).and_then(|step| step.playground.as_ref()).is_some_and(|it| !it.dots);
-        Labels { per_second, keeps_envelopes, ..labels.clone() }
+        let playground = self.steps.get(step).and_then(|step| step.playground.as_ref());
+        let keeps_envelopes = playground.is_some_and(|it| !it.dots);
+        let skips_quiet_time = playground.is_some_and(|it| !it.dots && !it.steady);
+        Labels { per_second, keeps_envelopes, skips_quiet_time, ..labels.clone() }
     }
 
     /// Returns the casting for `step`, including the display options from its labels.

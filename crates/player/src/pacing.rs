@@ -298,7 +298,7 @@ impl Pacing {
 
     /// Returns the time at which a playground next changes visibly, if nothing is moving until then.
     fn end_of_quiet(&self, mut lookahead: Lookahead<'_>) -> Option<Time> {
-        let is_quiet = self.labels.keeps_envelopes && !self.has_motion(lookahead.world());
+        let is_quiet = self.labels.skips_quiet_time && !self.has_motion(lookahead.world());
         let initial = is_quiet.then(|| self.visible_state(lookahead.world()))?;
         for _ in 0..MAX_QUIET_EVENTS {
             lookahead.step()?;

@@ -84,7 +84,8 @@ impl BlockContext<'_> {
     }
 
     pub fn playground(&self, form: PlaygroundForm) -> Playground {
-        let PlaygroundForm { faults, requests, timers, targets, clocks, dots, waits, controls } = form;
+        let PlaygroundForm { faults, requests, timers, targets, clocks, steady, dots, waits, controls } =
+            form;
         if controls.len() > MAX_CONTROLS {
             self.report(
                 self.span_of_key("controls"),
@@ -98,6 +99,7 @@ impl BlockContext<'_> {
         Playground {
             waits,
             rules,
+            steady,
             dots,
             controls: controls.into_iter().map(|control| self.control(control)).collect(),
         }

@@ -106,6 +106,8 @@ pub struct ClientRequest {
 pub struct Playground {
     pub rules: Rules,
     pub controls: Vec<Control>,
+    /// Whether quiet time is played at the same speed instead of being skipped.
+    pub steady: bool,
     /// Whether messages are drawn as dots.
     pub dots: bool,
     /// Whether the run waits for the learner's first move.

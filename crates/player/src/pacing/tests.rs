@@ -283,9 +283,9 @@ fn a_crowd_of_messages_is_not_paced_event_by_event() {
 #[test]
 fn a_playground_skips_quiet_time() {
     let timeline = lease_lock_run(&[("lease", "60s")], "invoke C1 lock\nrun 61s");
-    let screen_ms = |keeps_envelopes| {
+    let screen_ms = |skips_quiet_time| {
         let labels =
-            Labels { per_second: Some(Duration::millis(1_000)), keeps_envelopes, ..Labels::default() };
+            Labels { per_second: Some(Duration::millis(1_000)), skips_quiet_time, ..Labels::default() };
         total_ms(&segments(&Pacing { labels, ..Pacing::default() }, &timeline))
     };
     assert!(screen_ms(false) >= 60_000.0);

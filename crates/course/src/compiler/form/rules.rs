@@ -73,6 +73,8 @@ pub(in crate::compiler) struct PlaygroundForm {
     pub targets: Vec<SpannedText>,
     /// The offsets that a clock can be dragged to, such as `[-5s, 0s, 5s]`.
     pub clocks: Vec<String>,
+    /// Whether quiet time is played at the same speed instead of being skipped, because the time between moves matters.
+    pub steady: bool,
     /// Whether messages are drawn as dots.
     pub dots: bool,
     /// Whether the run waits for the learner's first move, because a chance in it comes only once.
