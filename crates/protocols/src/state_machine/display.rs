@@ -93,13 +93,10 @@ impl ProtocolDisplay for Replica {
     /// `replicas.same-balance`.
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let replicas: Vec<&Replica> = global.nodes().map(|(_, replica, _)| replica).collect();
-        let commands = |replica: &Replica| -> SortedSet<(NodeId, u64)> {
-            replica.log.iter().map(|command| (command.issuer, command.number)).collect()
-        };
         vec![
             Observable::new(
                 "replicas.same-commands",
-                replicas.array_windows().all(|[a, b]| commands(a) == commands(b)),
+                replicas.array_windows().all(|[a, b]| a.applied == b.applied),
             ),
             Observable::new(
                 "replicas.same-balance",
