@@ -176,5 +176,5 @@ test('in a playground, a menu has the other faults, and they count toward dares'
   await player.node('S1').click({ button: 'right' });
   await player.menuItem('Pause').click();
   await player.call('step', 100);
-  await expect(player.lesson.locator('.dares .met').first()).toContainText('Replace the leader');
+  await expect(player.lesson.locator('.dares .met').first()).toContainText('Get two leaders at once');
 });

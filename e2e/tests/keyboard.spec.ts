@@ -393,7 +393,7 @@ test('raft-elections can be completed by keyboard, and the stage is a single tab
   await keys.press('Shift+Enter');
   await keys.moveTo(/^Pause$/, 'ArrowDown');
   await keys.press('Enter');
-  await expect.poll(() => player.goalMet('replace-the-leader')).toBe(true);
+  await expect.poll(() => player.goalMet('two-leaders')).toBe(true);
 });
 
 test('two-phase-commit can be completed by keyboard, including a crash and a dropped message', async ({ page, player }) => {
