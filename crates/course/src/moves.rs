@@ -140,7 +140,8 @@ impl Rules {
     }
 
     fn is_hidden(&self, cast: &Cast, node: NodeId) -> bool {
-        self.hidden.iter().any(|key| crate::Casting::selects(key, cast.name(node), cast.role(node)))
+        let selects = |key: &str| crate::Casting::selects(key, cast.name(node), cast.role(node));
+        self.hidden.iter().rfind(|(key, _)| selects(key)).is_some_and(|(_, is_hidden)| *is_hidden)
     }
 
     fn visible_nodes(&self, cast: &Cast) -> Vec<NodeId> {

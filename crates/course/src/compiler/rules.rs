@@ -155,8 +155,7 @@ impl BlockContext<'_> {
 /// get the nodes that are hidden.
 pub(super) fn link_steps(lesson: &mut Lesson) {
     for index in 0..lesson.steps.len() {
-        let (settings, mut hidden) =
-            (lesson.stage_at(index.saturating_sub(1)).map(|it| it.1.clone()), vec![]);
+        let settings = lesson.stage_at(index.saturating_sub(1)).map(|it| it.1.clone());
         if let [.., task, step] = &mut lesson.steps[..=index]
             && step.repairs().is_some()
         {
@@ -172,17 +171,12 @@ pub(super) fn link_steps(lesson: &mut Lesson) {
                 step.outcome.clone_from(&task.outcome);
             }
         }
-        for (key, part) in
-            lesson.casting_at(index).parts.into_iter().filter(|(_, part)| part.hidden.is_some())
-        {
-            hidden.retain(|other| *other != key);
-            hidden.extend((part.hidden == Some(true)).then_some(key));
-        }
+        let parts = lesson.casting_at(index).parts.into_iter();
         let step = &mut lesson.steps[index];
         if let Some(rules) =
             step.task.as_mut().or(step.playground.as_mut().map(|playground| &mut playground.rules))
         {
-            rules.hidden = hidden;
+            rules.hidden = parts.filter_map(|(key, part)| Some((key, part.hidden?))).collect();
         }
     }
 }

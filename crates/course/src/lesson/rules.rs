@@ -22,8 +22,8 @@ pub struct Rules {
     pub budget: Vec<(FaultMove, u8)>,
     /// The names of the machines that can fail. If empty, all visible servers can.
     pub targets: Vec<String>,
-    /// The names and roles of the nodes that the step doesn't draw.
-    pub hidden: Vec<String>,
+    /// Whether the step hides the nodes with a name or a role. The last entry that selects a node decides.
+    pub hidden: Vec<(String, bool)>,
     /// The offsets that a clock can be set to, in microseconds and in ascending order.
     pub clocks: Vec<i64>,
     /// Whether a timer runs out only at its deadline, so that all time has to pass until then.
