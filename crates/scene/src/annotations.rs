@@ -98,16 +98,12 @@ pub(crate) fn items(layout: &Layout, scene: &Scene) -> Vec<Item> {
             _ => unplaced = unplaced.or(Some(note)),
         }
     }
-    let draw = |banner: &Banner, strip: Rect, in_panel: bool| {
-        let correction = correction_item(banner, strip).filter(|_| regions.panel.is_none());
-        correction.unwrap_or_else(|| banner_item(banner, strip, in_panel))
-    };
     let mut banner = scene.banner.as_ref();
     if let Some((bounds, banner)) = regions.banner.and_then(|bounds| Some((bounds, banner.take()?))) {
-        items.push(draw(banner, bounds, regions.panel.is_some()));
+        items.push(banner_item(banner, bounds, regions.panel.is_some()));
     }
     items.extend(regions.band.and_then(|band| match (banner, unplaced) {
-        (Some(banner), note) if banner.is_final || note.is_none() => Some(draw(banner, band, false)),
+        (Some(banner), note) if banner.is_final || note.is_none() => Some(banner_item(banner, band, false)),
         (_, note) => note.map(|note| band_note(note, scene, band)),
     }));
     items
@@ -195,6 +191,9 @@ fn correction_item(banner: &Banner, strip: Rect) -> Option<Item> {
 
 /// Draws the banner in `strip` as a pill. A long text shrinks, then wraps, and at last makes the pill taller.
 fn banner_item(banner: &Banner, strip: Rect, in_panel: bool) -> Item {
+    if let Some(item) = correction_item(banner, strip).filter(|_| !in_panel) {
+        return item;
+    }
     let (is_band, is_line) = (strip.x == 0.0, strip.height < 30.0);
     let strip = if is_band { in_band(strip) } else { strip };
     let (height, icon_size, number, largest): (f64, f64, _, u8) = match strip.height {

@@ -97,8 +97,7 @@ pub struct Banner {
     /// Whether to draw the icon without the tone's color. Green would tell a learner who failed to break the
     /// system that they had succeeded.
     pub is_muted: bool,
-    /// The outcome of the same run before a repair, which may be empty. If that run isn't on the stage too, it's drawn
-    /// struck through above the text.
+    /// The outcome of the same run before a repair, which is struck through above the text. May be empty.
     pub replaces: String,
 }
 

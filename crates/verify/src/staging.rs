@@ -131,7 +131,7 @@ fn check_banner(step: &Step, run: &RehearsedRun) -> Result<String, String> {
     let text = text.trim();
     let is_choice = matches!(run.path, Path::Dial(_)) && step.dial.as_ref().is_some_and(|dial| dial.buttons);
     match (banner.tone, is_choice.then_some(run.goal_met)) {
-        // The words beside the stage judge a repair, and explain a mistake in an open task.
+        // Wrong repairs have a check of their own, and the words beside the stage explain a mistake in an open task.
         (_, Some(false)) if step.repairs().is_some() => Ok(format!("ends with “{text}”")),
         _ if step.task.is_some() && matches!(run.path, Path::Mistake(..)) => {
             Ok(format!("ends with “{text}”"))

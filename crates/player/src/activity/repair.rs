@@ -2,13 +2,13 @@
 //! has shown the evidence.
 //!
 //! A wrong repair that stops that attack goes on to a counterexample: another attack, or a job that the system can no
-//! longer do. The right one ends beside the harm that it prevents, and the search proves it.
+//! longer do. The right one ends by striking out the harm that it prevents, and the search proves it.
 
 use std::sync::Arc;
 
 use faultline_course::{Dial, Inline, RepairOutcome, plain_text};
 use faultline_i18n::tr;
-use faultline_scene::{Banner, Scene, Tone};
+use faultline_scene::Tone;
 use faultline_sim::Timeline;
 
 use super::{DialState, TaskState};
@@ -28,8 +28,8 @@ pub struct RepairState {
     /// The outcome of each option that has been chosen, whether or not it has been seen yet. Only the search turns
     /// [`RepairOutcome::Unproven`] into anything else.
     outcomes: Vec<Option<RepairOutcome>>,
-    /// The last frame of the learner's attack on the unrepaired system.
-    harm: Option<Arc<Scene>>,
+    /// The last banner of the learner's attack on the unrepaired system.
+    harm: String,
     /// The learner's attempt to break the selected repair by hand.
     pub(super) attack: Option<TaskState>,
 }
@@ -39,7 +39,7 @@ impl RepairState {
         RepairState {
             choice: DialState::new(dial),
             outcomes: vec![None; dial.values.len()],
-            harm: None,
+            harm: String::new(),
             attack: None,
         }
     }
@@ -97,7 +97,7 @@ impl RepairState {
         timeline.seek(timeline.len());
         playback.watcher.observe(&timeline);
         cx.put_on_stage(playback, timeline.copy_until(timeline.len()));
-        self.harm = Some(staging::snapshot(cx, &timeline, tr!("Before the repair").to_owned()));
+        self.harm = staging::of_run(cx, None, &timeline).overlay.banner.unwrap_or_default().label();
         Ok(())
     }
 
@@ -141,11 +141,7 @@ impl RepairState {
         };
         self.outcomes[option].get_or_insert(outcome);
         let is_right = outcome == RepairOutcome::Unproven && self.choice.dial.feedback_for(option).is_none();
-        // Two pictures share one layout, so they need the same machines.
-        let machines = staging::bare_scene(&cx.lesson, cx.step_index(), &run.timeline).nodes.len();
-        let playback = self.choice.select(option, run, is_right, cx);
-        playback.previous = self.harm.clone().filter(|harm| is_right && harm.nodes.len() == machines);
-        playback.ending = ending;
+        self.choice.select(option, run, is_right, cx).ending = ending;
         Ok(())
     }
 
@@ -165,11 +161,10 @@ impl RepairState {
     /// Returns the ending of the run that decides an option.
     fn ending(&self, option: usize, tone: Tone) -> Ending {
         let text = self.choice.dial.repairs.as_ref().map(|repairs| repairs.options[option].banner.clone());
-        let harm = self.harm.as_ref().and_then(|scene| scene.banner.as_ref()).filter(|_| tone == Tone::Good);
         Ending::Verdict {
             tone,
             text: text.unwrap_or_default(),
-            replaces: harm.map(Banner::label).unwrap_or_default(),
+            replaces: if tone == Tone::Good { self.harm.clone() } else { String::new() },
         }
     }
 

@@ -246,7 +246,7 @@ fn useless_repair_is_judged_only_once_its_job_has_failed() {
 }
 
 #[test]
-fn right_repair_ends_beside_the_harm_that_it_prevents() {
+fn right_repair_strikes_out_the_harm_that_it_prevents() {
     let mut driver = open(1);
     let harm = driver.scene().banner.unwrap();
     driver.send(DialInput::Choose(1)).unwrap();
@@ -254,7 +254,6 @@ fn right_repair_ends_beside_the_harm_that_it_prevents() {
     driver.play_out().unwrap();
     let banner = driver.scene().banner.unwrap();
     assert_eq!((banner.text.as_str(), banner.replaces), ("One leader", harm.label()));
-    assert_eq!(driver.staging().previous.unwrap().banner, Some(harm));
 }
 
 #[test]
