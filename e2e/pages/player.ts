@@ -120,6 +120,17 @@ export class Player {
     return this.page.locator('#go');
   }
 
+  /** Turns to the choices or the task, if a phone shows the step's introduction on a card of its own. */
+  async leaveIntro() {
+    if (this.page.viewportSize()!.width >= 700) return;
+    await expect(this.page.locator('.lesson .lazy[aria-busy]')).toHaveCount(0);
+    await this.page.evaluate(async () => {
+      // The stage takes its room first, and the text is fitted to the rest.
+      for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+      document.querySelector<HTMLElement>('.behind[data-card="intro"] #go')?.click();
+    });
+  }
+
   /** Skips the remaining steps of the lesson. */
   async skipToEnd() {
     while ((await this.status()).phase !== 'end') await this.page.keyboard.press('Shift+ArrowRight');
@@ -167,9 +178,9 @@ export class Player {
 
   /** Asks for hints until one names the next move of a task, and returns that move in words. */
   async revealMove(): Promise<string> {
+    await this.leaveIntro();
     const advice = this.lesson.getByText(/^Try this: /);
     while (!(await advice.isVisible())) {
-      // On a phone, "Keep reading" may cover the button.
       if (await this.lessonButton('Hint').isVisible()) await this.lessonButton('Hint').press('Enter');
       await this.page.evaluate(() => new Promise(requestAnimationFrame));
     }
@@ -228,6 +239,7 @@ export class Player {
 
   /** Answers the step's prediction correctly, if it has one, and skips to the outcome. */
   async answerCorrectly(step: Step) {
+    await this.leaveIntro();
     const right = step.prediction?.options.findIndex((option) => option.right);
     if (right !== undefined) await this.lesson.locator('.asked .answer').nth(right).click();
     await this.skipToOutcome();
@@ -239,6 +251,7 @@ export class Player {
    */
   async playStep(step: Step): Promise<boolean> {
     const phase = async () => (await this.status()).phase;
+    await this.leaveIntro();
     // Dares are optional, so the way on is open from the start.
     if (step.playground) return this.primaryButton.isVisible();
     await this.answerCorrectly(step);

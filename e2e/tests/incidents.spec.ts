@@ -34,8 +34,9 @@ test('an incident replays with and without its fix @desktop @phone', async ({ pa
   // In this incident, a client's write arrives after its lock has expired and overwrites a newer value.
   await cards.filter({ hasText: 'Overwritten despite the lock' }).click();
   await expect(page).toHaveURL(/incidents\/late-write\/$/);
-  await expect(variant(page, 'As it was')).toHaveAttribute('aria-pressed', 'true');
   await player.ready();
+  await player.leaveIntro();
+  await expect(variant(page, 'As it was')).toHaveAttribute('aria-pressed', 'true');
   await expect.poll(() => cells(page, 'Storage')).toContain('old');
   // The overwritten value was visible only briefly, so rewind to it instead of polling.
   await player.call('pause');
@@ -85,6 +86,7 @@ test('after a remedy fails, the remaining ones come into view @phone', async ({ 
     await player.lesson.getByRole('heading', { level: 1 }).press('Shift+ArrowRight');
     await player.expectStep(step, 5);
   }
+  await player.leaveIntro();
   await player.option('Undo the edit').click();
   await player.finishRun();
   await player.primaryButton.click();
@@ -101,12 +103,14 @@ test('an outage shows the facts that it takes to end it @phone', async ({ page, 
   await turnPage(page);
   await expect(page.locator('.picture [aria-label*="West"][aria-label*="answered from"]')).toBeVisible();
   await turnPage(page);
+  await player.leaveIntro();
   await expect(player.option('Roll back the release')).toBeInViewport({ ratio: 0.9 });
   await player.node('db-1').click();
   await expect(page.getByRole('note', { name: /^replica · [1-9]\d* writes behind · has 13 writes that the primary lacks/ })).toBeVisible();
   await turnPage(page);
-  await expect(player.lesson.getByRole('group', { name: 'Primary' })).toBeVisible();
   await expect(player.lesson.getByText('safe to rebuild East')).toBeInViewport({ ratio: 0.9 });
+  await player.leaveIntro();
+  await expect(player.lesson.getByRole('group', { name: 'Primary' })).toBeVisible();
   await player.perform(steps[3].goals![0].solution);
   await player.expectTone('neutral');
 });

@@ -42,7 +42,7 @@ for (const [width, height] of [[1440, 900], [1024, 768], [768, 1024], [390, 844]
     await page.setViewportSize({ width, height });
     const release = await openWithoutApp(page, 'message-loss');
     const answer = player.lesson.getByRole('button', { name: ANSWER, exact: true });
-    // A trial click scrolls the answer into view, and out from under "Keep reading".
+    // A trial click scrolls the answer into view.
     await answer.click({ trial: true });
     const before = (await answer.boundingBox())!;
     await answer.click();

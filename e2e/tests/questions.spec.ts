@@ -23,7 +23,7 @@ async function expectAttached(answer: Locator, text: string) {
 
 // The answers are in a column in the first lesson, and in a row in the second.
 for (const slug of ['message-loss', 'paxos']) {
-  test(`${slug}: a wrong answer stays where it was tapped, above its feedback`, { tag: ['@desktop', '@phone'] }, async ({ player }) => {
+  test(`${slug}: a wrong answer stays where it was tapped, above its feedback`, async ({ player }) => {
     const { options } = (await player.fetchLesson(slug)).steps[0].prediction!;
     const wrong = options.findIndex((option) => !option.right);
     await player.openLesson(slug);
@@ -40,7 +40,7 @@ for (const slug of ['message-loss', 'paxos']) {
   });
 }
 
-test('no option of a choice moves when the next one is tried', { tag: ['@desktop', '@phone'] }, async ({ player }) => {
+test('no option of a choice moves when the next one is tried', async ({ player }) => {
   const { steps } = await player.fetchLesson('overload');
   const index = steps.findIndex((step) => step.dial?.buttons && !step.dial.repairs);
   const { dial } = steps[index];

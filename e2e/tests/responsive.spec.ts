@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { findCli } from '../pages/cli';
 import { waitForRender, expect, extendFirstStep, test } from '../pages/fixtures';
-import { allLessons, plainText } from '../pages/lesson';
+import { allLessons } from '../pages/lesson';
 import type { Player } from '../pages/player';
 
 const pages: [string, (player: Player) => Promise<unknown>][] = [
@@ -71,25 +71,12 @@ for (const [slug, number, kind] of [['caching', 4, 'a task'], ['queueing', 7, 'a
 test('a large chart leaves room for the text and its buttons', { tag: '@phone' }, async ({ page, player }) => {
   await player.openLesson('queueing', '?step=3');
   await expect(page.locator('.live-chart.large')).toBeVisible();
+  await player.leaveIntro();
   await page.getByRole('button', { name: 'Watch', exact: true }).dispatchEvent('click');
   for (const height of [664, 750, 800, 844]) {
     await page.setViewportSize({ width: 390, height });
     await expect(page.locator('.pane-lesson'), `${height} px`).toBeInViewport({ ratio: 0.99 });
   }
-});
-
-test('a slider below a chart stays in place, and its explanation fits', { tag: '@phone' }, async ({ page, player }) => {
-  await page.setViewportSize({ width: 390, height: 750 });
-  await player.openLesson('queueing', '?step=3');
-  await expect(page.locator('.live-chart.large')).toBeVisible();
-  await page.evaluate(() => document.fonts.ready);
-  const slider = player.lesson.getByRole('slider');
-  const before = (await slider.boundingBox())!.y;
-  await slider.fill('1');
-  await waitForRender(page);
-  expect(Math.abs((await slider.boundingBox())!.y - before)).toBeLessThan(8);
-  await slider.fill('4');
-  await expect(player.lesson.locator('.lesson-why')).toBeInViewport({ ratio: 1 });
 });
 
 test('touch targets are at least 44 px', { tag: '@phone' }, async ({ page, player }) => {
@@ -109,93 +96,29 @@ test('touch targets are at least 44 px', { tag: '@phone' }, async ({ page, playe
   expect(tooSmall).toEqual([]);
 });
 
-for (const slug of ['gossip', 'retries-and-backoff', 'paxos']) {
-  test(`${slug} shows all answers with the stage, and tapping one does not shift the layout`, { tag: '@phone' }, async ({ page, player }) => {
-    await player.openLesson(slug);
-    const answers = player.lesson.getByRole('group').getByRole('button');
-    for (const answer of await answers.all()) await expect(answer).toBeInViewport({ ratio: 1 });
-    expect((await player.stage.boundingBox())!.height, 'the stage keeps its minimum height').toBeGreaterThan(280);
-    const top = async () => (await answers.last().boundingBox())!.y;
-    const before = await top();
-    // Pause at once, because the verdict scrolls its explanation into view.
-    await answers.last().evaluate((answer: HTMLElement) => {
-      answer.click();
-      (window as unknown as { faultline: { pause(): void } }).faultline.pause();
-    });
-    await expect(player.primaryButton).toBeVisible();
-    await waitForRender(page);
-    expect(Math.abs((await top()) - before)).toBeLessThan(2);
-  });
-}
-
 for (const slug of allLessons()) {
-  test(`${slug} opens every step with its options in view on a typical phone`, { tag: '@phone' }, async ({ page, player }) => {
+  test(`${slug} opens every step without scrolling on a typical phone`, { tag: '@phone' }, async ({ page, player }) => {
     await page.setViewportSize({ width: 390, height: 750 });
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await player.openLesson(slug);
     await page.evaluate(() => document.fonts.ready);
     const { steps } = await player.fetchLesson(slug);
-    for (const [index, { title, playground }] of steps.entries()) {
+    const overflow = () => player.lesson.locator('.lesson-page').evaluate((text) => text.scrollHeight - text.clientHeight);
+    for (const [index, { title }] of steps.entries()) {
       if (index > 0) await page.keyboard.press('Shift+ArrowRight');
       await player.expectStep(index + 1, steps.length);
       await waitForRender(page);
-      // A playground's options are on the stage. Its dares and controls are a list that scrolls.
-      if (playground) await expect(player.lesson.locator('.dares li').first()).toBeInViewport();
-      else await expect(player.lesson.locator('.lesson-more'), `shorten the text of “${title}”`).toBeHidden();
+      await expect.poll(overflow, `the first card of “${title}”`).toBeLessThanOrEqual(1);
+      await player.leaveIntro();
+      await expect.poll(overflow, title).toBeLessThanOrEqual(1);
     }
   });
 }
 
-test('a slider stays in place when the transport appears above a short text', { tag: '@phone' }, async ({ page, player }) => {
-  await page.setViewportSize({ width: 390, height: 750 });
-  await player.openLesson('quorums', '?step=5');
-  await page.evaluate(() => document.fonts.ready);
-  const slider = player.lesson.getByRole('slider').first();
-  const top = async () => (await slider.boundingBox())!.y;
-  const before = await top();
-  await slider.evaluate(async (element: HTMLInputElement) => {
-    element.stepUp();
-    // A tap on the track fires both events, and the text must not scroll once for each.
-    for (const type of ['input', 'change']) element.dispatchEvent(new Event(type, { bubbles: true }));
-    // Pause after one frame, because the verdict scrolls its feedback into view.
-    await new Promise(requestAnimationFrame);
-    (window as unknown as { faultline: { pause(): void } }).faultline.pause();
-  });
-  await expect(page.getByRole('group', { name: 'Transport' })).toBeVisible();
-  await waitForRender(page);
-  expect(Math.abs((await top()) - before)).toBeLessThan(2);
-});
-
-test('options that don’t fit are behind a button that reveals them', { tag: '@phone' }, async ({ page, player }) => {
-  await page.setViewportSize({ width: 390, height: 664 });
-  await player.openLesson('message-loss');
-  const [last, more] = [player.lesson.locator('.answer').last(), player.lesson.getByText('See all options')];
-  await expect(last).not.toBeInViewport({ ratio: 1 });
-  await more.tap();
-  await expect(last).toBeInViewport({ ratio: 1 });
-  await expect(more).toBeHidden();
-});
-
-test('on a short screen, a wrong answer stays in view with its feedback, and a button leads to the explanation', { tag: '@phone' }, async ({ page, player }) => {
-  await page.setViewportSize({ width: 390, height: 664 });
-  await page.emulateMedia({ reducedMotion: 'reduce' });
-  await player.openLesson('message-loss');
-  const { options } = (await player.fetchLesson('message-loss')).steps[0].prediction!;
-  await player.option(plainText(options.find((option) => !option.right)!.text)).tap();
-  await player.skipToOutcome();
-  await expect(player.lesson.locator('.lesson-said').first()).toBeInViewport({ ratio: 1 });
-  await waitForRender(page);
-  await expect(player.lesson.getByRole('button', { name: /, yours, wrong$/ })).toBeInViewport({ ratio: 1 });
-  const more = player.lesson.getByText('Keep reading');
-  await more.tap();
-  await expect(player.lesson.getByRole('button', { name: /, right$/ })).toBeInViewport();
-  await more.tap();
-  await expect(player.lesson.locator('.lesson-why')).toBeInViewport({ ratio: 1 });
-});
-
 test('a fix keeps its caption, so that its picture isn’t taken for the prediction’s', { tag: '@phone' }, async ({ page, player }) => {
   await page.setViewportSize({ width: 390, height: 750 });
   await player.openLesson('eight-fallacies', '?step=7');
+  await player.leaveIntro();
   await player.option('Millions of likes').tap();
   await player.skipToOutcome();
   await player.playFollowUps();
@@ -275,20 +198,22 @@ test('the theme button cycles themes and persists the choice', async ({ page, pl
   expect(await background()).toBe(dark);
 });
 
-test('a wrong answer and the start of its correction stay in view', { tag: '@phone' }, async ({ page, player }) => {
-  await page.setViewportSize({ width: 390, height: 750 });
-  await player.openLesson('lamport-clocks', '?step=3');
-  const { options } = (await player.fetchLesson('lamport-clocks')).steps[2].prediction!;
-  await player.lesson.locator('.answer').nth(options.findIndex((option) => !option.right)).click();
-  await player.finishRun();
-  await expect(player.lesson.locator('.answer.wrong')).toBeInViewport({ ratio: 0.9 });
-  await expect(player.lesson.locator('.lesson-said > b')).toBeInViewport({ ratio: 1 });
+test('nothing in the header overlaps, at any width', async ({ page, player }) => {
+  await player.openLesson('zookeeper', '?step=2');
+  for (const width of [320, 390, 560, 699, 700, 714, 899, 900, 1199, 1200, 1440]) {
+    await page.setViewportSize({ width, height: 800 });
+    const edges = await page.locator('.lesson-header').locator('.top-title, .steps i, .details, .more').evaluateAll((parts) =>
+      parts.map((part) => part.getBoundingClientRect()).flatMap(({ left, right }) => [left, right].map(Math.round)),
+    );
+    expect([...edges, width], `${width} px`).toEqual([...edges, width].sort((a, b) => a - b));
+  }
 });
 
 test('a task stays in view after its prediction, and so does Undo', { tag: '@phone' }, async ({ page, player }) => {
   await page.setViewportSize({ width: 390, height: 750 });
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await player.openLesson('message-loss', '?step=5');
+  await player.leaveIntro();
   await player.lesson.locator('.answer').first().tap();
   const goal = player.lesson.locator('.goal-text');
   await expect(goal).toBeInViewport({ ratio: 1 });
