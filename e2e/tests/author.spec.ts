@@ -56,7 +56,6 @@ test('a lesson can be edited, previewed, checked and restored after a reload', {
   await preview(page).locator('.answer').first().click();
   await expect(preview(page).getByRole('button', { name: /, right$/ })).toBeVisible();
   await expect(preview(page).locator('#go')).toHaveText('Next');
-  // The preview is as narrow as a phone, so "Keep reading" may cover the button.
   await preview(page).locator('#go').press('Enter');
   await expect(preview(page).getByRole('heading', { level: 1 })).toHaveText('A second crash');
   await setSource(page, (await source(page)).replace('## A second crash', '## Another crash'));

@@ -55,6 +55,15 @@ test('on a small phone, the introduction has its own card, and what doesn’t fi
   await expect(player.primaryButton).toBeInViewport(WHOLLY);
 });
 
+test('a hint that crowds the introduction off the task stays in front', PHONE, async ({ page, player }) => {
+  await page.setViewportSize({ width: 390, height: 1000 });
+  await openStep(player, 'quorums', 1);
+  await page.addStyleTag({ content: '.hints { min-height: 300px; }' });
+  await player.lessonButton('Hint').tap();
+  await expect(player.lessonButton('Intro')).toBeVisible();
+  await expect(player.lesson.locator('.hints')).toBeVisible();
+});
+
 test('a definition opens above the text, without moving it', PHONE, async ({ player }) => {
   await openStep(player, 'quorums', 1);
   const [prose, definition] = [player.lesson.locator('.lesson-prose'), player.lesson.locator('.definition').first()];

@@ -4,8 +4,9 @@
 
 use faultline_player::Player;
 use faultline_player::activity::DialState;
-use faultline_player::deck::{Card, CardKind, Deck};
+use faultline_player::deck::{Card, CardKind, Deck, Part};
 use faultline_player::runner::{LessonRunner, Screen};
+use leptos::ev::MouseEvent;
 use leptos::html::Div;
 
 use super::player::LessonPlayer;
@@ -59,13 +60,14 @@ impl Pager {
     fn follow_player(self) {
         let Pager { player, deck, .. } = self;
         let news = Memo::new(move |_| {
-            let current = deck.with(|deck| deck.cards[deck.current].kind);
+            let current = deck.with(|deck| deck.cards[deck.current]);
             let has_acted = player.test(Player::has_acted);
+            let shows_verdict = current.kind == CardKind::Result || current.parts.contains(&Part::Slider);
             player.read(|it| {
                 let moves = it.task().map(|task| (task.moves_made().count(), task.is_over()));
                 let value = it.activity().dial().and_then(DialState::value);
-                let has_verdict = current == CardKind::Result && it.run().is_some_and(|run| run.has_finished);
-                (it.runner().screen(), current, has_acted, moves, value, has_verdict)
+                let has_verdict = shows_verdict && it.run().is_some_and(|run| run.has_finished);
+                (it.runner().screen(), current.kind, has_acted, moves, value, has_verdict)
             })
         });
         effect(move |previous: Option<Screen>| {
@@ -184,10 +186,13 @@ impl Pager {
         let has_chart =
             move || player.with(|runner| runner.current_step().is_some_and(|step| step.chart.is_some()));
         let is_behind = move || self.index.get() < self.deck.read().current;
+        // Once the learner has used a card, it stays in front, even if a hint then crowds the introduction off it.
+        let keep_card = move |_: MouseEvent| self.turn_to(untrack(|| self.card()).kind);
         view! {
             <section
                 class="lesson" class:behind=is_behind aria-label=label data-phase=phase data-chart=has_chart
                 data-card=move || card.get().map(|card| card.kind.as_str()) data-parts=parts node_ref=pane
+                on:click:capture=keep_card
             >
                 <div class="lesson-page">{text}</div>
                 {footer}

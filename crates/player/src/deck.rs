@@ -175,7 +175,8 @@ fn result_card(player: &Player, step: &Step) -> Option<Card> {
     let has_predicted = step.has_prediction() && (phase == Phase::Watch || question.is_revealed());
     let has_chosen = !has_slider(step) && player.activity().dial().is_some_and(DialState::has_answer);
     if has_predicted || has_chosen {
-        card(&[Part::Answer, Part::Caption, Part::Explanation], &[Part::Question])
+        let context: &[Part] = if step.repairs().is_some() { &[] } else { &[Part::Question] };
+        card(&[Part::Answer, Part::Caption, Part::Explanation], context)
     } else if question.shows_explanation() && (!step.explanation.is_empty() || step.task.is_some()) {
         card(&[Part::Win, Part::Caption, Part::Explanation], &[Part::Goal, Part::Slider])
     } else {

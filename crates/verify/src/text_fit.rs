@@ -16,7 +16,7 @@ const PHONE: Window = Window::new(390, 750);
 const HEADER: f64 = 48.0;
 const FOOTER: f64 = 52.0;
 /// The heights of what can come between the stage and the text.
-const CHART: f64 = 84.0;
+const CHART: f64 = 76.0;
 const LARGE_CHART: f64 = 152.0;
 const DIAGRAM: f64 = 124.0;
 
@@ -40,6 +40,7 @@ const SMALL: Style = Style { size: 15.0, line_height: 20.0, ..BODY };
 const TITLE: Style = Style { size: 19.0, line_height: 24.0, width: WIDTH - 48.0, ..BOLD };
 const CAPTION: Style = Style { weight: Weight::Semibold, width: WIDTH - 15.0, ..BODY };
 const OPTION: Style = Style { line_height: 19.0, weight: Weight::Semibold, width: WIDTH - 50.0, ..BODY };
+const HALF_OPTION: Style = Style { width: (WIDTH - GAP) / 2.0 - 50.0, ..OPTION };
 const BOXED: Style = Style { width: WIDTH - 24.0, ..SMALL };
 const DARE: Style = Style { line_height: 20.0, width: WIDTH - 90.0, ..BOLD };
 const UNDER_DARE: Style = Style { width: WIDTH - 38.0, ..SMALL };
@@ -138,17 +139,15 @@ impl Text<'_> {
     }
 
     fn options(&self) -> f64 {
-        let prediction = self.step.prediction.iter().map(|prediction| match prediction.has_short_options() {
-            true => TOUCH_TARGET,
-            false => stack(prediction.options.iter().map(|it| option(&plain_text(&it.text)))),
+        let prediction = self.step.prediction.iter().map(|prediction| {
+            let labels: Vec<String> = prediction.options.iter().map(|it| plain_text(&it.text)).collect();
+            if prediction.has_short_options() { TOUCH_TARGET } else { option_list(&labels) }
         });
-        let choice =
-            self.step.dial.iter().filter(|dial| dial.buttons).map(|dial| match dial.has_short_options() {
-                true => TOUCH_TARGET,
-                false => stack(
-                    dial.values.iter().map(|it| option(&it.label)).chain([option(&dial.no_solution_label)]),
-                ),
-            });
+        let choice = self.step.dial.iter().filter(|dial| dial.buttons).map(|dial| {
+            let labels = dial.values.iter().map(|it| &it.label).chain([&dial.no_solution_label]);
+            let labels: Vec<String> = labels.filter(|it| !it.is_empty()).cloned().collect();
+            if dial.has_short_options() { TOUCH_TARGET } else { option_list(&labels) }
+        });
         tallest(prediction.chain(choice))
     }
 
@@ -201,8 +200,14 @@ fn prose(blocks: &[Block]) -> f64 {
     }))
 }
 
-fn option(label: &str) -> f64 {
-    if label.is_empty() { 0.0 } else { (OPTION.plain_height(label) + 8.0).max(TOUCH_TARGET) }
+/// Returns the height of a list of options, which has two columns if it's long.
+fn option_list(labels: &[String]) -> f64 {
+    let (columns, style) = if labels.len() > 4 { (2, HALF_OPTION) } else { (1, OPTION) };
+    stack(labels.chunks(columns).map(|row| tallest(row.iter().map(|label| option(label, style)))))
+}
+
+fn option(label: &str, style: Style) -> f64 {
+    if label.is_empty() { 0.0 } else { (style.plain_height(label) + 8.0).max(TOUCH_TARGET) }
 }
 
 /// Returns the height of a dial's sliders, which stand side by side, each below its label and value.
@@ -214,7 +219,7 @@ fn slider(dial: &Dial) -> f64 {
     let labels = dial.second_dial.iter().map(|(label, _)| label).chain([&dial.label]);
     stack([
         tallest(labels.map(|label| style.plain_height(label))) + TOUCH_TARGET,
-        option(&dial.no_solution_label),
+        option(&dial.no_solution_label, OPTION),
     ])
 }
 
