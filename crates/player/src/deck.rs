@@ -100,6 +100,9 @@ pub struct Card {
     pub context: &'static [Part],
 }
 
+const OPTIONS: Card =
+    Card { kind: CardKind::Choices, parts: &[Part::Question, Part::Options], context: &[Part::Intro] };
+
 /// The cards that the learner can turn to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Deck {
@@ -122,6 +125,9 @@ impl Deck {
         if activity.is_none_or(|card| !card.context.contains(&Part::Intro)) {
             cards.push(intro_card(activity));
         }
+        if step.has_prediction() && activity.is_some_and(|card| card.kind == CardKind::Task) {
+            cards.push(Card { context: &[], ..OPTIONS });
+        }
         cards.extend(activity);
         let activity_index = cards.len() - 1;
         cards.extend(result_card(player, step).map(fit));
@@ -143,15 +149,14 @@ fn intro_card(activity: Option<Card>) -> Card {
 
 /// Returns the card that asks the learner to do something, if the step has one.
 fn activity_card(player: &Player, step: &Step) -> Option<Card> {
-    let card = |kind, parts| Card { kind, parts, context: &[Part::Intro] };
-    let options = card(CardKind::Choices, &[Part::Question, Part::Options]);
+    let card = |kind, parts: &'static [Part]| Card { kind, parts, context: &[Part::Intro] };
     match player.activity() {
-        _ if player.runner().phase() <= Phase::Watch => step.has_prediction().then_some(options),
-        Activity::None | Activity::Ordering(_) => step.has_prediction().then_some(options),
+        _ if player.runner().phase() <= Phase::Watch => step.has_prediction().then_some(OPTIONS),
+        Activity::None | Activity::Ordering(_) => step.has_prediction().then_some(OPTIONS),
         Activity::Task(task)
             if task.is_over() && step.has_prediction() && player.question().is_revealed() =>
         {
-            Some(options)
+            Some(OPTIONS)
         }
         Activity::Task(_) => Some(card(CardKind::Task, &[Part::Score, Part::Goal, Part::Progress])),
         Activity::Repair(_) if player.task().is_some() => {
@@ -160,7 +165,7 @@ fn activity_card(player: &Player, step: &Step) -> Option<Card> {
         Activity::Dial(_) if has_slider(step) => {
             Some(card(CardKind::Choices, &[Part::Slider, Part::Progress]))
         }
-        Activity::Dial(_) | Activity::Repair(_) => Some(options),
+        Activity::Dial(_) | Activity::Repair(_) => Some(OPTIONS),
         // A playground's text changes by itself, and would push an introduction out while it's being read.
         Activity::Playground(_) => {
             Some(Card { kind: CardKind::Task, parts: &[Part::Playground], context: &[Part::Ticks] })
