@@ -20,6 +20,7 @@ mod picture;
 mod reactions;
 mod renderer;
 mod ring;
+mod tips;
 mod view_tool;
 mod viewport;
 

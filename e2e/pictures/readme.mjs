@@ -30,7 +30,7 @@ async function newPage(viewport) {
 async function open(path, viewport) {
   const page = await newPage(viewport);
   // A first visit's tips would cover the picture.
-  await page.addInitScript(() => localStorage.setItem('faultline.tips', 'timeout split menu'));
+  await page.addInitScript(() => localStorage.setItem('faultline.tips', 'timeout partition menu'));
   await page.clock.install({ time: 0 });
   await page.goto(ORIGIN + path);
   await page.waitForFunction(() => document.querySelector('svg.picture') && !document.querySelector('#first, .animating'));

@@ -178,3 +178,14 @@ test('in a playground, a menu has the other faults, and they count toward dares'
   await player.call('step', 100);
   await expect(player.lesson.locator('.dares .met').first()).toContainText('Get two leaders at once');
 });
+
+test('dragging a machine neither crashes it nor partitions the network', async ({ page, player }) => {
+  await player.openLesson('raft-commit', '?step=7');
+  await expect(player.stage.getByRole('note', { name: /^Swipe between/ })).toBeVisible();
+  const from = await center(player.node('S1').locator('.art'));
+  const to = await center(player.node('S3').locator('.art'));
+  await drag(page, from, { x: to.x + 150, y: to.y - 100 });
+  await expect(player.stage.getByRole('note', { name: /^I stay here/ })).toBeVisible();
+  await expect(player.handle('Crash S1')).toBeVisible();
+  await expect(player.handle('Heal')).toHaveCount(0);
+});

@@ -62,7 +62,7 @@ test('deferred files do not change the first screen, except for the diagram and 
   await page.emulateMedia({ reducedMotion: 'reduce' });
   const snapshot = async () => {
     await waitForRender(page);
-    return page.locator('.app :not(.pane-diagram *, .remark, .remark-ring)').evaluateAll((elements) => elements.flatMap((element) => {
+    return page.locator('.app :not(.pane-diagram *, .gesture-tip, .gesture-tip *)').evaluateAll((elements) => elements.flatMap((element) => {
       const { x, y, width, height } = element.getBoundingClientRect();
       const { color, fill, stroke } = getComputedStyle(element);
       const paint = element instanceof SVGElement ? [fill, stroke] : color;

@@ -6,7 +6,7 @@ use faultline_scene::{Drag, Key};
 
 use crate::ui::*;
 
-/// A passing note on the stage, which answers a tap or teaches a gesture.
+/// A passing note on the stage, which answers a tap.
 pub struct Remark {
     /// The item that the note points at, if any.
     pub anchor: Option<Key>,

@@ -6,8 +6,8 @@ use std::rc::Rc;
 use faultline_model::NodeId;
 use faultline_player::Touch;
 use faultline_scene::{
-    Arrangement, Casting, Clocks, Density, Gesture, Layout, Point, Rect, Requirements, Scene, Screen, Tone,
-    describe, plan, plan_comparison,
+    Arrangement, Casting, Clocks, Density, Gesture, Layout, Planner, Point, Rect, Requirements, Scene,
+    Screen, Tone, describe, plan_comparison,
 };
 use faultline_sim::{LinkView, Loss};
 use leptos::html::Div;
@@ -117,13 +117,15 @@ impl StageContext {
         });
         let requirements = track_requirements(casting, scene);
         let is_comparing = Memo::new(move |_| !mode.shows_details() && setup.staging().previous.is_some());
+        let planner = RefCell::new(Planner::default());
         let layouts = Memo::new_owning(move |_| {
             let (requirements, arrangement, screen) = (requirements.get(), arrangement.read(), screen.get());
+            let alone = planner.borrow_mut().plan(&requirements.borrow(), &arrangement, screen);
             let layouts = if is_comparing.get() {
-                let [previous, current] = plan_comparison(&requirements.borrow(), &arrangement, screen);
+                let [previous, current] = plan_comparison(&requirements.borrow(), &arrangement, alone);
                 Layouts { current, previous: Some(previous) }
             } else {
-                Layouts { current: plan(&requirements.borrow(), &arrangement, screen), previous: None }
+                Layouts { current: alone, previous: None }
             };
             (Rc::new(layouts), true)
         });

@@ -21,6 +21,8 @@ use crate::ui::*;
 
 /// A press that moves farther than this is a drag.
 const DRAG_THRESHOLD_PX: f64 = 6.0;
+/// A press on a machine that can't be dragged is still a tap if it moves less than this.
+const SLIP_PX: f64 = 12.0;
 /// The distance that a waiting message has to be pushed to be delivered or dropped.
 const FLICK_PX: f64 = 40.0;
 /// The distance within which a finger catches a message.
@@ -210,7 +212,9 @@ impl Gestures {
 
     fn start_drag(self, from: Point, event: &PointerEvent) {
         let (stage, viewport) = (self.stage, self.stage.viewport.get());
+        let is_slip = from.distance(self.position(event)) < SLIP_PX;
         let from = viewport.to_picture(from);
+        let is_on_machine = stage.renderer.with(|it| it.frame().is_some_and(|it| it.is_on_machine(from)));
         if let Some(Target::Node(node)) = stage.pressed.get_value()
             && ring::can_move(stage, node)
         {
@@ -229,11 +233,19 @@ impl Gestures {
             && handles::find(stage, scene::Gesture::Deliver(id)).is_some()
         {
             self.start(Gesture::Flick(id, from), event);
-        } else if stage.can_draw() {
+        } else if stage.can_draw() && (!is_on_machine || stage.partition_tool_open.get()) {
             stage.sketch.set(vec![from]);
             self.start(Gesture::Draw, event);
         } else if viewport.is_zoomed() {
             self.start(Gesture::Pan, event);
+        } else if let Some(target @ Target::Node(_)) = stage.pressed.get_value().filter(|_| !is_slip) {
+            // Letting go mustn't count as a tap, which could crash the machine.
+            self.start(Gesture::None, event);
+            let text = match stage.can_draw() {
+                true => tr!("I stay here. Swipe between machines to partition them"),
+                false => tr!("This machine can’t be moved"),
+            };
+            stage.effects.show_remark(target.on_stage(), text.to_owned());
         }
     }
 

@@ -15,13 +15,14 @@ use super::particles::ParticleButtons;
 use super::partition::Sketch;
 use super::renderer::{Motion, TINY_CARD_PX, set};
 use super::ring::can_move;
+use super::tips;
 use super::viewport::Viewport;
 use crate::session::Target;
 use crate::stage::faults::{parse_target_id, target_id};
 use crate::ui::widgets::{LazyPane, deferred, focus_on, is_focus_lost};
 use crate::ui::*;
 
-chunk! { extras: fn load_overlays(stage: StageContext) -> LazyPane { Rc::new(move || view! { <NameTag stage/><Sketch stage/> }) } }
+chunk! { extras: fn load_overlays(stage: StageContext, rebuilt: RwSignal<()>) -> LazyPane { Rc::new(move || view! { <NameTag stage/><Sketch stage/>{tips::view(stage, rebuilt)} }) } }
 chunk! { figures: fn load_buttons(stage: StageContext) -> LazyPane { Rc::new(move || view! { <ParticleButtons stage/> }) } }
 
 /// The picture. One unit is one CSS pixel.
@@ -41,7 +42,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
             <g node_ref=fixed></g>
             <g class="moving" node_ref=moving></g>
             <Show when=move || stage.has_had_particles.get()>{deferred(move || load_buttons(stage))}</Show>
-            {deferred(move || load_overlays(stage))}
+            {deferred(move || load_overlays(stage, rebuilt))}
         </svg>
     }
 }

@@ -33,8 +33,6 @@ pub enum Motion {
     Playing,
     /// Time is stopped, so every change is eased.
     Paused,
-    /// A crack has opened or closed, so the machines slide too.
-    Partitioning,
 }
 
 /// The elements of the current frame.
@@ -66,11 +64,7 @@ struct Sprite {
 
 impl Renderer {
     /// Replaces the frame. `layers` are the parents of the fixed and the moving items.
-    pub fn show(&mut self, frame: Frame, layers: &[Element; 2], mut motion: Motion) {
-        let crack = frame.items.iter().find(|item| item.key == Key::Crack);
-        if motion != Motion::None && crack != self.fixed.0.get(&Key::Crack).map(|sprite| &sprite.item) {
-            motion = Motion::Partitioning;
-        }
+    pub fn show(&mut self, frame: Frame, layers: &[Element; 2], motion: Motion) {
         self.fixed.apply(&layers[0], &frame.items, motion);
         self.moving.apply(&layers[1], &frame.moving, motion);
         self.frame = Some(frame);
@@ -124,7 +118,7 @@ impl Renderer {
 
     /// Returns the bounds of the item with the given key, or `None` if it isn't drawn.
     pub fn bounds(&self, key: Key) -> Option<Rect> {
-        Some(self.sprites().find(|sprite| sprite.item.key == key)?.item.bounds)
+        Some(self.sprites().find(|sprite| sprite.item.key == key)?.item.extent())
     }
 
     /// Returns the message closest to `point`, if any is within `reach` pixels.
@@ -217,7 +211,7 @@ impl Sprite {
         let is_jump = motion == Motion::Paused || old.at.distance(item.at) > MAX_STEP_PX;
         if motion == Motion::None {
             self.lag = Point::default();
-        } else if motion == Motion::Partitioning || item.origin.is_some() && is_jump {
+        } else if item.origin.is_some() && is_jump {
             self.lag = Point { x: self.lag.x + old.at.x - item.at.x, y: self.lag.y + old.at.y - item.at.y };
         }
         if old.marks != item.marks || old.class != item.class || old.label != item.label {

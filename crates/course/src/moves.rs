@@ -10,7 +10,6 @@ use faultline_sim::{
     Status, Timeline,
 };
 
-pub use self::wording::gesture_tip;
 use crate::{ClientRequest, FaultMove, Rules};
 
 /// The maximum number of events in one stretch of a move. It ends an endless exchange of messages.
@@ -142,6 +141,11 @@ impl Rules {
     fn is_hidden(&self, cast: &Cast, node: NodeId) -> bool {
         let selects = |key: &str| crate::Casting::selects(key, cast.name(node), cast.role(node));
         self.hidden.iter().rfind(|(key, _)| selects(key)).is_some_and(|(_, is_hidden)| *is_hidden)
+    }
+
+    /// Returns `true` if messages of this kind are stuck in the network.
+    pub fn stalls(&self, kind: &str) -> bool {
+        is_listed(&self.stalls, kind)
     }
 
     fn visible_nodes(&self, cast: &Cast) -> Vec<NodeId> {
@@ -406,9 +410,8 @@ impl Rules {
     pub fn settle(&self, board: &mut dyn Board) {
         for _ in 0..MAX_EVENTS {
             let (mut actions, mut enabled) = (vec![], vec![]);
-            let moving = messages(board.world())
-                .into_iter()
-                .filter(|it| !it.is_caught && !is_listed(&self.stalls, it.kind));
+            let moving =
+                messages(board.world()).into_iter().filter(|it| !it.is_caught && !self.stalls(it.kind));
             let (waiting, others): (Vec<_>, Vec<_>) =
                 moving.partition(|it| self.should_wait(board.world().cast(), it));
             actions.extend(waiting.iter().map(|message| Action::Catch(message.id)));

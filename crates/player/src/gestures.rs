@@ -3,7 +3,7 @@
 use faultline_course::Rules;
 use faultline_course::moves::{OpenMove, Spent, only_split};
 use faultline_i18n::tr;
-use faultline_model::{Cast, MsgId, NodeId};
+use faultline_model::{Cast, Duration, MsgId, NodeId};
 use faultline_scene::{Face, Gesture, Overlay, Scene, Target};
 use faultline_sim::AnyWorld;
 
@@ -165,7 +165,8 @@ impl Offer<'_> {
             (Some(Target::Node(id)), _) if !is_secret => return self.describe_node(id, scene),
             (Some(Target::Link(a, b)), Some(rules)) => return rules.refusal(Gesture::Cut(a, b), &self.spent),
             (_, None) => self.idle_reason,
-            (Some(_), _) => tr!("This message arrives by itself"),
+            (Some(Target::Message(id)), Some(rules)) => describe_message(id, rules, scene, world),
+            (Some(Target::Node(_)), _) => self.idle_reason,
             (None, _) if self.has(Gesture::Split) => {
                 tr!("Swipe between the machines to partition the network")
             }
@@ -195,6 +196,20 @@ pub(crate) fn message_of(gesture: Gesture) -> Option<MsgId> {
     match gesture {
         Gesture::Deliver(id) | Gesture::Catch(id) | Gesture::Drop(id) => Some(id),
         _ => None,
+    }
+}
+
+/// Says why a tap doesn't deliver a message.
+fn describe_message(id: MsgId, rules: &Rules, scene: &Scene, world: &dyn AnyWorld) -> &'static str {
+    match world.stage_view().in_flight.iter().find(|message| message.msg_id == id) {
+        Some(message) if message.will_be_lost => tr!("This message won’t get through"),
+        Some(message) if message.held || rules.stalls(&message.kind) => {
+            tr!("This message is stuck in the network")
+        }
+        Some(_) if scene.paused && rules.flow > Duration::ZERO => {
+            tr!("Time stands still. This message travels on after your next move")
+        }
+        _ => tr!("This message arrives by itself"),
     }
 }
 

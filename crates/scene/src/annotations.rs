@@ -114,6 +114,15 @@ fn bubble(note: &Note, slot: Rect, anchor: Rect) -> Item {
     let size = bubble_size(&note.text, slot.width);
     let bounds =
         Rect::around(anchor.center(), size.x.min(slot.width), size.y.min(slot.height)).kept_inside(slot);
+    let mut pen = Pen::default();
+    draw_bubble(&mut pen, bounds, anchor);
+    let text = Rect::around(bounds.center(), bounds.width - 2.0 * NOTE_PADDING.x, bounds.height);
+    pen.paragraph("inverse", text, Align::Center, NOTE_FONT, &note.text);
+    Item::fixed(Key::Note(note.node, note.to), "note", bounds, pen, note.text.clone())
+}
+
+/// Draws an empty bubble whose tail points at `anchor`.
+pub(crate) fn draw_bubble(pen: &mut Pen, bounds: Rect, anchor: Rect) {
     let base = Rect::around(anchor.center(), 0.0, 0.0).kept_inside(bounds.inflated(-16.0)).center();
     let (base, direction) = match () {
         () if bounds.bottom() <= anchor.y => (point(base.x, bounds.bottom()), point(0.0, 1.0)),
@@ -121,12 +130,8 @@ fn bubble(note: &Note, slot: Rect, anchor: Rect) -> Item {
         () if bounds.x >= anchor.right() => (point(bounds.x, base.y), point(-1.0, 0.0)),
         () => (point(bounds.right(), base.y), point(1.0, 0.0)),
     };
-    let mut pen = Pen::default();
     pen.rect("bubble", bounds, 14.0);
     pen.arrowhead("bubble", base.moved(direction, 8.0), direction, 9.0);
-    let text = Rect::around(bounds.center(), bounds.width - 2.0 * NOTE_PADDING.x, bounds.height);
-    pen.paragraph("inverse", text, Align::Center, NOTE_FONT, &note.text);
-    Item::fixed(Key::Note(note.node, note.to), "note", bounds, pen, note.text.clone())
 }
 
 /// Draws a note in the band, after a small drawing of its speaker and the speaker's name.

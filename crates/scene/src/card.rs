@@ -401,6 +401,11 @@ impl Style {
         point(card.x + size.props.stand.x / 2.0 + size.props.offset_x, card.y + height - slack / 2.0)
     }
 
+    /// Returns the middle of the node's drawing on `card`.
+    pub fn place(self, size: Size, card: Rect) -> Point {
+        size.props.art(self.base(size, card)).center()
+    }
+
     /// Returns the room that a node needs for its card and its queue. In the workbench, a status is taken to be
     /// `status_ems` wide.
     pub fn measure(self, node: &NodeNeeds, density: Density, status_ems: f64) -> Size {

@@ -48,9 +48,8 @@ pub(crate) fn stops(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene
 pub(crate) fn draw(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene) -> Option<Item> {
     let (props, base) = (slot.size.props, slot.base());
     match handle.gesture {
-        Gesture::Request(..) => {
-            let index = scene.requests_of(node.id).position(|other| other == handle)?;
-            let count = scene.requests_of(node.id).count();
+        Gesture::Request(_, request) => {
+            let (index, count) = slot.bubbles.position(request)?;
             let bounds = props.bubble(base, slot.bounds, index, count, &handle.text)?;
             Some(bubble(handle, node, bounds, base.x, props.bubble_font()))
         }

@@ -6,7 +6,6 @@
 use faultline_model::NodeId;
 
 use crate::geometry::{Point, Rect, point, rect};
-use crate::layout::Regions;
 use crate::mark::{Pen, Shape};
 use crate::wire::Wire;
 use crate::{Item, Key, Layout, Link, Scene};
@@ -15,8 +14,6 @@ use crate::{Item, Key, Layout, Link, Scene};
 const MAX_NODES: usize = 12;
 /// The most steps in each direction from a crack's starting point.
 const MAX_STEPS: usize = 80;
-/// The distances by which a side tries to slide away from the crack, in pixels.
-const SLIDES: [f64; 3] = [28.0, 16.0, 8.0];
 
 /// The cracks between the sides of a partition. There are none if the nodes can all reach each other.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -25,8 +22,6 @@ pub(crate) struct Crack {
     branches: Vec<Vec<Point>>,
     /// The cut links between different sides.
     links: Vec<[NodeId; 2]>,
-    /// A number for each card, which is the same for those on the same side.
-    sides: Vec<usize>,
 }
 
 impl Crack {
@@ -56,27 +51,10 @@ impl Crack {
                 }
             }
             if !crack.links.is_empty() {
-                crack.sides = sides;
                 break;
             }
         }
         crack
-    }
-
-    /// Returns `layout` with the sides slid apart as far as there is room, or `None` if nothing may move.
-    pub fn part(&self, layout: &Layout, scene: &Scene) -> Option<Box<Layout>> {
-        // Regions and backdrops are drawn around the places that the cards have in the layout.
-        let is_pinned = !layout.groups.is_empty() || scene.figure.is_some() && layout.figure.is_none();
-        if self.branches.is_empty() || is_pinned {
-            return None;
-        }
-        let mut parted = Box::new(layout.clone());
-        for (card, side) in self.sides.iter().enumerate() {
-            if !self.sides[..card].contains(side) {
-                slide(&mut parted, &|card| self.sides[card] == *side);
-            }
-        }
-        Some(parted)
     }
 
     /// Returns the middle line of the first branch.
@@ -182,40 +160,6 @@ fn smoothed(line: &[Point], step: f64) -> Vec<Point> {
         }
     }
     points
-}
-
-/// Moves the cards for which `is_inside` holds away from the others, along with the ends of their wires.
-fn slide(layout: &mut Layout, is_inside: &dyn Fn(usize) -> bool) -> Option<()> {
-    let (mut own, mut others) = (vec![], vec![]);
-    for (card, slot) in layout.cards.iter().enumerate() {
-        if is_inside(card) { &mut own } else { &mut others }.push(slot.bounds.union(slot.queue));
-    }
-    let extent = own.iter().copied().reduce(Rect::union)?;
-    let heading = others.iter().copied().reduce(Rect::union)?.center().direction(extent.center());
-    others.extend(layout.figure.as_ref().map(|figure| figure.0));
-    others.extend(layout.notes.iter().map(|(_, slot, _)| *slot));
-    others.extend(layout.waiting_areas.iter().map(|area| area.room(layout)));
-    let Regions { area, panel, .. } = layout.regions;
-    let limit =
-        if panel.is_some() { area } else { Rect { x: 1.0, width: layout.screen.width - 2.0, ..area } };
-    let offset = SLIDES.into_iter().find_map(|distance| {
-        let moved = extent.shifted(Point::default().moved(heading, distance)).kept_inside(limit);
-        let offset = point(moved.x - extent.x, moved.y - extent.y);
-        // Cards keep the distance that their handles need.
-        let collides = |card: &Rect| others.iter().any(|it| it.overlaps(card.shifted(offset).inflated(4.0)));
-        (!own.iter().any(collides)).then_some(offset)
-    })?;
-    for (_, slot) in layout.cards.iter_mut().enumerate().filter(|(card, _)| is_inside(*card)) {
-        (slot.bounds, slot.queue) = (slot.bounds.shifted(offset), slot.queue.shifted(offset));
-        for wires in [&mut layout.wires, &mut layout.arcs] {
-            for (ends, wire) in wires.iter_mut() {
-                for (index, at) in wire.curve.iter_mut().enumerate() {
-                    *at = at.moved(offset, f64::from(ends[index / 2] == slot.id));
-                }
-            }
-        }
-    }
-    Some(())
 }
 
 /// Returns a number for each card, which is the same for those that can reach each other. Without `with_clients`,

@@ -44,7 +44,7 @@ pub struct Frame {
     obstacles: Vec<Rect>,
     /// The legend's entries for `items`.
     legend: Vec<Entry>,
-    /// The layout for this scene, if it differs: with nodes placed in the figure, or with two sides slid apart.
+    /// The layout for this scene, if the figure has placed nodes in it.
     adjusted_layout: Option<Box<Layout>>,
 }
 
@@ -97,6 +97,8 @@ pub enum Key {
     Banner,
     /// The note at a node, or at the link from it to another.
     Note(NodeId, Option<NodeId>),
+    /// The tip that teaches a gesture.
+    Tip,
     /// The legend.
     Legend,
     /// The elapsed time.
@@ -180,6 +182,12 @@ impl Item {
         self.marks.iter().filter_map(bounds).map(|it| it.shifted(self.at).inflated(3.0))
     }
 
+    /// Returns the bounds of what is visible. For a card, which has room to spare, that's less than [`Item::bounds`].
+    pub fn extent(&self) -> Rect {
+        let ink = matches!(self.key, Key::Node(_)).then(|| self.ink().reduce(Rect::union));
+        ink.flatten().unwrap_or(self.bounds)
+    }
+
     /// Returns the thing that tapping this item acts on, if any.
     pub fn target(&self) -> Option<Target> {
         match self.key {
@@ -195,8 +203,6 @@ impl Item {
 pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     let mut frame = Frame { width: layout.screen.width, height: layout.screen.height, ..Frame::default() };
     frame.crack = Crack::new(layout, scene);
-    let parted = frame.crack.part(layout, scene);
-    let layout = parted.as_deref().unwrap_or(layout);
     frame.draw_background(layout);
     let annotations = annotations::items(layout, scene);
     let mut adjusted_layout = None;
@@ -229,7 +235,6 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     frame.items.extend(annotations);
     frame.draw_network_handles(layout, scene);
     frame.advance(layout, scene, time_us);
-    frame.adjusted_layout = frame.adjusted_layout.or(parted);
     frame
 }
 
@@ -250,7 +255,8 @@ impl Staging {
             return frame(&plan(&needs, &self.arrangement, screen), scene, scene.time.0 as f64);
         };
         needs.include(previous);
-        let [top, bottom] = plan_comparison(&needs, &self.arrangement, screen);
+        let [top, bottom] =
+            plan_comparison(&needs, &self.arrangement, plan(&needs, &self.arrangement, screen));
         let mut current = frame(&bottom, scene, scene.time.0 as f64);
         current.add_previous(frame(&top, previous, previous.time.0 as f64));
         current
@@ -264,6 +270,12 @@ impl Frame {
             Key::Proxy(node) if item.bounds.contains(Rect::around(point, 0.0, 0.0)) => Some(node),
             _ => None,
         })
+    }
+
+    /// Returns `true` if `point` is on a machine, its name or its values, and not on the ground around them.
+    pub fn is_on_machine(&self, point: Point) -> bool {
+        let mut machines = self.items.iter().filter(|item| matches!(item.key, Key::Node(_)));
+        machines.any(|item| item.ink().any(|it| it.contains(Rect::around(point, 0.0, 0.0))))
     }
 
     /// Updates the moving items and the particles for another time between the same two events.
@@ -349,7 +361,11 @@ impl Frame {
     fn draw_background(&mut self, layout: &Layout) {
         if let Some(bounds) = layout.regions.panel {
             let mut pen = Pen::default();
-            pen.rect("sheet", bounds, if layout.screen.is_phone() { 12.0 } else { 22.0 });
+            pen.rect(
+                "sheet",
+                bounds,
+                if layout.screen.is_phone() || layout.regions.area.height < 1.0 { 12.0 } else { 22.0 },
+            );
             self.items.push(Item::decoration(Key::Panel, "comparison", bounds, pen));
         }
         for (index, (name, bounds)) in layout.groups.iter().enumerate() {
@@ -568,7 +584,7 @@ fn drawn_wire(layout: &Layout, from: NodeId, to: NodeId) -> Option<Wire> {
 fn plug(layout: &Layout, cards: &[Item], node: NodeId, end: Point) -> Option<Point> {
     let slot = layout.slot(node).filter(|_| layout.screen.density == Density::Lesson)?;
     let ink: Vec<Rect> = cards.iter().find(|item| item.key == Key::Node(node))?.ink().collect();
-    let target = slot.size.props.art(slot.base()).center();
+    let target = slot.place();
     let path = (0..32).map(|step| end.toward(target, f64::from(step) / 32.0));
     path.take_while(|at| !ink.iter().any(|it| it.contains(Rect::around(*at, 0.0, 0.0)))).skip(1).last()
 }

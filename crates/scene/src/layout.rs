@@ -6,7 +6,9 @@
 
 use faultline_model::{FigureKind, Hue, NodeId, SortedMap};
 
+use crate::bubble_slots::BubbleSlots;
 use crate::card::{self, CROWD_STYLES, Detail, Size};
+use crate::continuity::Precedent;
 use crate::figure::{self, FigureNeeds, HostedNodes};
 use crate::geometry::{Point, Rect, point, rect};
 use crate::placement::{Pattern, patterns};
@@ -30,6 +32,8 @@ const MAX_STRETCH_ALONE: f64 = 1.3;
 const MIN_COMPARED_HEIGHT: f64 = 400.0;
 /// The width of a stage from which the cards keep a margin if they can.
 const WIDE_STAGE: f64 = 900.0;
+/// The height of a previous run that is reduced to its title and outcome.
+const SUMMARY_HEIGHT: f64 = 46.0;
 const BAND_HEIGHT: f64 = 46.0;
 /// The room for a region's name, below its cards.
 const REGION_CAPTION_HEIGHT: f64 = 18.0;
@@ -81,9 +85,15 @@ pub(crate) struct CardSlot {
     pub queue: Rect,
     pub queue_capacity: u32,
     pub queue_hue: Hue,
+    pub bubbles: BubbleSlots,
 }
 
 impl CardSlot {
+    /// Returns the middle of the node's drawing.
+    pub fn place(&self) -> Point {
+        self.style.place(self.size, self.bounds)
+    }
+
     /// Returns the point that the node and its props stand on.
     pub fn base(&self) -> Point {
         self.style.base(self.size, self.bounds)
@@ -146,20 +156,6 @@ impl Layout {
         Some(if wire.is_label_detour { Wire::straight(self.card(from)?, self.card(to)?) } else { wire })
     }
 
-    /// Returns `true` if `other` has the same style of figure, and its cards are in the same relative positions.
-    fn resembles(&self, other: &Layout) -> bool {
-        let directions = |layout: &Layout| {
-            let side = |distance: f64| (distance / 40.0).round().clamp(-1.0, 1.0);
-            let direction = |pair: &[CardSlot]| {
-                let [a, b] = [0, 1].map(|index| pair[index].bounds.center());
-                point(side(b.x - a.x), side(b.y - a.y))
-            };
-            layout.cards.windows(2).map(direction).collect::<Vec<_>>()
-        };
-        let style = |layout: &Layout| layout.figure.as_ref().map(|figure| figure.1);
-        style(self) == style(other) && directions(self) == directions(other)
-    }
-
     /// Returns the bounds of the cards, their queues and the figure, unless messages may cross it.
     pub(crate) fn obstacles(&self) -> Vec<Rect> {
         let queues = self.cards.iter().filter(|slot| slot.size.queue > 0.0).map(|slot| slot.queue);
@@ -176,14 +172,26 @@ impl Layout {
 ///
 /// The layout takes half or all of the screen's spare height if that makes small machines larger.
 pub fn plan(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> Layout {
-    let grown = |share: f64| {
-        let height = screen.height + share * screen.spare_height;
-        plan_within(needs, arrangement, Screen { height, spare_height: 0.0, ..screen })
+    plan_after(&Precedent::default(), needs, arrangement, screen)
+}
+
+/// Like [`plan`], but departs from `precedent` only for a much better layout.
+pub(crate) fn plan_after(
+    precedent: &Precedent,
+    needs: &Requirements,
+    arrangement: &Arrangement,
+    screen: Screen,
+) -> Layout {
+    let with_height = |height: f64| {
+        plan_within(precedent, needs, arrangement, Screen { height, spare_height: 0.0, ..screen })
     };
-    let (mut layout, wanted) = (grown(0.0), if needs.is_pair() { ROOMY_ART } else { card::COMFORTABLE_ART });
-    for share in [0.5, 1.0] {
-        if screen.spare_height > 0.0 && layout.largest_drawing(needs) < wanted {
-            let taller = grown(share);
+    let roomy = if needs.is_pair() { ROOMY_ART } else { card::COMFORTABLE_ART };
+    let (least, wanted) =
+        precedent.pin.map_or((screen.height, roomy), |pin| (pin.height, roomy.min(pin.style.art)));
+    let mut layout = with_height(least);
+    for height in [0.5, 1.0].map(|share| screen.height + share * screen.spare_height) {
+        if height > least && layout.largest_drawing(needs) < wanted {
+            let taller = with_height(height);
             if taller.largest_drawing(needs) > layout.largest_drawing(needs) {
                 layout = taller;
             }
@@ -192,13 +200,18 @@ pub fn plan(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> 
     layout
 }
 
-fn plan_within(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> Layout {
+fn plan_within(
+    precedent: &Precedent,
+    needs: &Requirements,
+    arrangement: &Arrangement,
+    screen: Screen,
+) -> Layout {
     let attempt = |with_band: bool| {
         let mut regions = reserve_footer(needs, screen, with_band);
         if needs.has_banner && !screen.is_phone() {
             regions.banner = Some(regions.area.take_top(if screen.height < 520.0 { 52.0 } else { 72.0 }));
         }
-        Search::new(needs, screen, regions).run(arrangement)
+        Search::new(precedent, needs, screen, regions).run(arrangement)
     };
     let layout = attempt(screen.is_phone() && (needs.has_banner || !needs.notes.is_empty()));
     if layout.regions.band.is_none() && layout.notes.len() < needs.notes.len() {
@@ -210,12 +223,11 @@ fn plan_within(needs: &Requirements, arrangement: &Arrangement, screen: Screen) 
 
 /// Lays out two runs, one above the other: the previous one, then the current one.
 ///
-/// If there is no room for two full pictures, the previous run is reduced to its title and outcome, or left
-/// out altogether. The current run never shows less than it would on its own, and it keeps its
-/// arrangement on a phone or if its cards are outlined as sets.
-pub fn plan_comparison(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> [Layout; 2] {
-    let alone = plan(needs, arrangement, screen);
-    let (screen, is_phone) = (alone.screen, screen.is_phone());
+/// `alone` is the current run's own layout. Both pictures keep its formation, and show as much. If there is no room for
+/// that, the current run stays as it is, and the previous one is reduced to its title and outcome or left out.
+pub fn plan_comparison(needs: &Requirements, arrangement: &Arrangement, alone: Layout) -> [Layout; 2] {
+    let precedent = Precedent::formation_of(&alone);
+    let (screen, is_phone) = (alone.screen, alone.screen.is_phone());
     let (gap, padding, header) = if is_phone { (4.0, 3.0, 20.0) } else { (12.0, 10.0, 46.0) };
     let footer = reserve_footer(needs, screen, is_phone || !needs.notes.is_empty());
     let panel = |bounds: Rect, is_current: bool| {
@@ -231,15 +243,12 @@ pub fn plan_comparison(needs: &Requirements, arrangement: &Arrangement, screen: 
         let shared = if is_current { footer } else { Regions::default() };
         Regions { area, panel: Some(bounds), title: Some(title), banner, ..shared }
     };
-    let split = |height: f64| {
-        let mut rest = footer.area;
-        let top = rest.take_top(height);
-        rest.take_top(gap);
-        [panel(top, false), panel(rest, true)]
-    };
     let extra_header = if is_phone { header } else { 0.0 };
+    let mut bottom = footer.area;
+    let top = bottom.take_top((footer.area.height - gap + extra_header) / 2.0);
+    bottom.take_top(gap);
     let [previous, current] =
-        split((footer.area.height - gap + extra_header) / 2.0).map(|it| Search::new(needs, screen, it));
+        [panel(top, false), panel(bottom, true)].map(|it| Search::new(&precedent, needs, screen, it));
     let full = current.run(arrangement);
     let is_as_good = |layout: &Layout| {
         let shows_as_much = |(slot, other): (&CardSlot, &CardSlot)| {
@@ -257,19 +266,41 @@ pub fn plan_comparison(needs: &Requirements, arrangement: &Arrangement, screen: 
                 .figure
                 .iter()
                 .all(|(bounds, _, needs)| !needs.hosts_nodes() || bounds.height >= MIN_COMPARED_HEIGHT)
-            && (!is_phone && needs.card_margin == 0.0 || layout.resembles(&alone))
+            && precedent.cost(&layout.cards) == 0.0
     };
     if is_as_good(&full) && !needs.has_map {
         return [previous.run(arrangement), full];
     }
-    let [previous, current] =
-        split(header + extra_header + 2.0 * padding).map(|it| Search::new(needs, screen, it));
-    let (summary, current) = (previous.empty_layout(), current.run(arrangement));
-    if is_as_good(&current) {
-        [summary, current]
-    } else {
-        [Layout { regions: Regions::default(), ..summary }, alone]
-    }
+    let mut current = alone;
+    let regions = reserve_summary(&mut current).unwrap_or_default();
+    [Layout { regions, ..previous.empty_layout() }, current]
+}
+
+/// Finds room for a previous run's title and outcome that moves no machine: beside the banner, or above the cards.
+fn reserve_summary(layout: &mut Layout) -> Option<Regions> {
+    let panel = match &mut layout.regions.banner {
+        Some(banner) if layout.screen.width >= WIDE_STAGE => {
+            let strip = banner.take_left(banner.width * 0.44);
+            Rect { width: strip.width - 12.0, height: SUMMARY_HEIGHT, ..strip }
+        }
+        _ => {
+            let mut area = layout.regions.area;
+            let strip = area.take_top(SUMMARY_HEIGHT);
+            let mut taken = layout.obstacles();
+            taken.extend(layout.figure.iter().map(|figure| figure.0));
+            taken.extend(layout.groups.iter().map(|group| group.1));
+            taken.extend(layout.notes.iter().map(|note| note.1));
+            if taken.iter().any(|it| it.overlaps(strip)) {
+                return None;
+            }
+            layout.regions.area = area;
+            strip
+        }
+    };
+    let mut banner = panel.inflated(-3.0);
+    let mut title = banner.take_top(banner.height / 2.0);
+    title.take_left(5.0);
+    Some(Regions { panel: Some(panel), title: Some(title), banner: Some(banner), ..Regions::default() })
 }
 
 /// Reserves the margins, and the band and the legend at the bottom.
@@ -321,6 +352,7 @@ fn merged_kinds(needs: &Requirements) -> Vec<legend::Entry> {
 
 /// The state of the search for the cheapest layout.
 struct Search<'n> {
+    precedent: &'n Precedent,
     needs: &'n Requirements,
     screen: Screen,
     regions: Regions,
@@ -340,7 +372,12 @@ struct Division {
 }
 
 impl<'n> Search<'n> {
-    fn new(needs: &'n Requirements, screen: Screen, regions: Regions) -> Search<'n> {
+    fn new(
+        precedent: &'n Precedent,
+        needs: &'n Requirements,
+        screen: Screen,
+        regions: Regions,
+    ) -> Search<'n> {
         let count =
             |group: &str| needs.nodes.iter().filter(|node| node.group == group).take(MAX_GROUP + 1).count();
         let peers: Vec<usize> = needs.nodes.iter().map(|node| count(node.group)).collect();
@@ -372,7 +409,7 @@ impl<'n> Search<'n> {
         if links.len() > MAX_WIRES || needs.nodes.len() > 16 && !in_crowd.contains(&false) {
             links.clear();
         }
-        Search { needs, screen, regions, in_crowd, peers, links, best: None }
+        Search { precedent, needs, screen, regions, in_crowd, peers, links, best: None }
     }
 
     fn uses_dots(&self) -> bool {
@@ -416,7 +453,10 @@ impl<'n> Search<'n> {
             other => *other == Arrangement::Chain,
         };
         self.links.retain(|(ends, link)| link.is_used || !ends.iter().all(is_in_row));
-        let patterns = patterns(self.needs, arrangement, !self.screen.is_phone());
+        let mut patterns = patterns(self.needs, arrangement, !self.screen.is_phone());
+        if let Some(pinned) = self.precedent.pattern() {
+            patterns.insert(0, (0.0, pinned));
+        }
         let divisions = self.divisions();
         let has_crowd = self.in_crowd.contains(&true);
         let crowd_has_handles = self
@@ -436,7 +476,9 @@ impl<'n> Search<'n> {
         // Cards that the learner arranges may overlap, so nothing would keep them small. They get the size that
         // they'd have in a ring, which also doesn't change while one is dragged.
         let only = (is_workbench && !has_crowd && matches!(arrangement, Arrangement::Free(_)))
-            .then(|| Search::new(self.needs, self.screen, self.regions).run(&Arrangement::Ring))
+            .then(|| {
+                Search::new(self.precedent, self.needs, self.screen, self.regions).run(&Arrangement::Ring)
+            })
             .and_then(|ring| Some(ring.cards.first()?.style));
         let style_count = if self.in_crowd.contains(&false) { usize::MAX } else { 1 };
         for (mut style_cost, style) in
@@ -450,6 +492,10 @@ impl<'n> Search<'n> {
             if (is_workbench || !has_values) && style.detail > Detail::Name {
                 // Nothing is lost by leaving out values that don't exist, or that the inspector shows.
                 style_cost = style_cost.min(7.0 + style_cost / 10.0);
+            }
+            // Staying in place is never worth leaving something out.
+            if has_values && style.detail < Detail::Full || style.detail == Detail::Name {
+                style_cost += self.precedent.max_cost();
             }
             // Large cards would hide a map.
             let max_on_map = (self.screen.width / 10.0).max(card::COMFORTABLE_ART);
@@ -551,8 +597,13 @@ impl<'n> Search<'n> {
                 let (width, height, missing) = (renderer.measure)(style, needs, area.width);
                 // Cells that nearly touch are harder to read than small cards or short wires.
                 let crowding = if needs.kind == FigureKind::Table && style.is_tight() { 1.2 } else { 0.0 };
-                let (height, cost) =
-                    (height * stretch, cost * weight + stretch_cost + crowding + missing as f64 * 5.0);
+                let (height, cost) = (
+                    height * stretch,
+                    cost * weight
+                        + stretch_cost
+                        + crowding
+                        + missing as f64 * (5.0 + self.precedent.max_cost()),
+                );
                 let gap = if self.screen.is_phone() { 5.0 } else { 20.0 };
                 let (mut above, mut left) = (area, area);
                 let (below, right) = (above.take_bottom(height), left.take_right(width));
@@ -584,7 +635,7 @@ impl<'n> Search<'n> {
             && self.screen.density == Density::Lesson
             && self.needs.figure.is_none()
         {
-            // On a wide stage, cards at the edges would look scattered, and have no room to slide apart.
+            // On a wide stage, cards at the edges would look scattered, and have no room to grow.
             let rest = Rect::around(area.center(), area.width * 0.88, area.height * 0.94);
             divisions.push(Division { cost, figure: None, rest });
             cost += 0.2;
@@ -662,7 +713,8 @@ impl<'n> Search<'n> {
             area.take_bottom(REGION_CAPTION_HEIGHT);
         }
         let is_workbench = self.screen.density == Density::Workbench;
-        let (cards, wrapping) = (cost < self.bound()).then(|| pattern.place(sizes, area, is_workbench))??;
+        let (cards, wrapping) =
+            (cost < self.bound()).then(|| pattern.place(styles, sizes, area, is_workbench))??;
         cost += wrapping;
         let longest_queue = |group: &str| {
             self.needs
@@ -685,9 +737,11 @@ impl<'n> Search<'n> {
                 .and_then(|_| longest_queue(node.group))
                 .unwrap_or(16),
             queue_hue: node.request_hue.unwrap_or(Hue::Blue),
+            bubbles: node.props.bubbles.clone(),
         };
         let cards = (cost < self.bound()).then(|| self.needs.nodes.iter().enumerate().map(slot).collect())?;
         let mut layout = Layout { cards, figure: division.figure.clone(), ..self.empty_layout() };
+        cost += self.precedent.cost(&layout.cards);
         if let (Some(index), [a, b]) = (self.line_owner(), &layout.cards[..]) {
             let line = a.queue.union(b.queue);
             // The line leads from the sender on the left to the server on the right.

@@ -5,7 +5,7 @@
 //! 1. [`describe`] turns a world's view into a [`Scene`]: what is on the stage, with no pixels.
 //! 2. [`Requirements::include`] collects the largest extent of everything over a run's scenes, and [`plan`]
 //!    turns that into a [`Layout`] for one [`Screen`]. Room is reserved up front, so nothing moves or gets
-//!    covered later.
+//!    covered later. A [`Planner`] also keeps the machines in place from one layout to the next.
 //! 3. [`frame`] draws a scene in a layout as keyed [`Item`]s with known bounds.
 //! 4. [`check`] lists a frame's [`Defect`]s, and [`Frame::to_svg`] serializes it.
 //!
@@ -14,11 +14,13 @@
 mod annotations;
 mod arrangement;
 pub mod art;
+mod bubble_slots;
 mod buttons;
 mod card;
 mod casting;
 mod check;
 mod clock_face;
+mod continuity;
 mod controls;
 mod crack;
 mod describe;
@@ -43,12 +45,14 @@ mod scene;
 mod screen;
 mod svg;
 mod text;
+mod tip;
 mod waiting;
 mod wire;
 
 pub use arrangement::{Arrangement, ArrangementError, NodePosition, Region};
 pub use casting::{Casting, Clocks, Part};
 pub use check::{Defect, MIN_TEXT_SIZE, check};
+pub use continuity::{Planner, keeps_formation};
 pub use describe::describe;
 pub use faultline_model::Tone;
 pub use figure::{fetch_all_figures, fetch_figure, figure_chunk};
@@ -68,3 +72,4 @@ pub use scene::{
 pub use screen::{Density, Screen, WINDOWS, Window};
 pub use svg::{Px, hue_name};
 pub use text::{Font, Weight};
+pub use tip::Tip;

@@ -17,6 +17,8 @@ use crate::{Density, Font, Gesture, Item, Key, Layout, Message, Particle, Scene,
 pub(crate) const MAX_MESSAGE_ITEMS: usize = 80;
 /// The most envelopes at once. More would be unreadable.
 const MAX_ENVELOPES: usize = 16;
+/// The CSS classes of a message that stands still, and that a tap won't move.
+pub(crate) const STALLED_CLASS: &str = "message stalled";
 const EM: Font = Font::bold(1.0);
 
 /// The messages of one frame.
@@ -103,7 +105,7 @@ fn place_with(
         match prominence(layout, message) {
             Prominence::Envelope => {}
             Prominence::Pulse if background.len() < MAX_MESSAGE_ITEMS => {
-                background.push(pulse(layout, message, &wire, progress));
+                background.push(pulse(layout, scene, message, &wire, progress));
                 continue;
             }
             _ => continue,
@@ -156,7 +158,7 @@ fn place_with(
             }
             envelope.draw(&mut pen, message, label);
             let origin = wire.at(wire.labeled.unwrap_or(wire.visible)[0]);
-            let mut item = Item { is_solid: true, ..item(message, at, shape, origin, pen) };
+            let mut item = Item { is_solid: true, ..item(scene, message, at, shape, origin, pen) };
             if is_lost && crack.separates(message.from, message.to) {
                 item.class = "lost-message fallen";
             }
@@ -343,10 +345,15 @@ fn is_off_wire(layout: &Layout, wire: &Wire, bounds: Rect) -> bool {
     wires.values().any(|other| distance(other) < limit)
 }
 
-/// Draws the ring of a hint around `bounds`, or a halo if the message is tappable without being a handle.
+/// Draws a button behind a message that waits for a tap, and the ring of any hint. A message that is tappable without
+/// being a handle gets a halo.
 pub(crate) fn draw_emphasis(pen: &mut Pen, scene: &Scene, message: &Message, bounds: Rect) {
+    if buttons::find(scene, &[Gesture::Deliver(message.id)]).is_some() {
+        pen.rect("deliver-glow", bounds.inflated(9.0), 15.0);
+        pen.rect("deliver-button", bounds.inflated(5.0), 11.0);
+    }
     match buttons::find(scene, &[Gesture::Deliver(message.id), Gesture::Catch(message.id)]) {
-        Some(handle) if handle.is_hinted => buttons::draw_hint(pen, bounds),
+        Some(handle) if handle.is_hinted => buttons::draw_hint(pen, bounds.inflated(3.0)),
         None if message.tappable => {
             let margin = if bounds.width > 2.0 * bounds.height { 3.0 } else { 7.0 };
             pen.rect("halo", bounds.inflated(margin), 14.0);
@@ -355,14 +362,14 @@ pub(crate) fn draw_emphasis(pen: &mut Pen, scene: &Scene, message: &Message, bou
     }
 }
 
-fn pulse(layout: &Layout, message: &Message, wire: &Wire, progress: f64) -> Item {
+fn pulse(layout: &Layout, scene: &Scene, message: &Message, wire: &Wire, progress: f64) -> Item {
     let diameter = if layout.screen.is_phone() { 17.0 } else { 26.0 };
     let (mut pen, bounds) = (Pen::default(), Rect::around(Point::default(), diameter, diameter));
     *pen.rect("pulse", bounds, diameter / 2.0) = Some(message.hue);
     let beat = [(-0.3, 0.0), (-0.15, 0.0), (-0.06, -0.22), (0.06, 0.22), (0.15, 0.0), (0.3, 0.0)];
     let beat = beat.map(|(x, y)| point(x * diameter, y * diameter));
     *pen.add("pulse beat", Shape::Polyline(beat.to_vec())) = Some(message.hue);
-    item(message, wire.at(dot_parameter(wire, progress)), bounds, wire.at(wire.visible[0]), pen)
+    item(scene, message, wire.at(dot_parameter(wire, progress)), bounds, wire.at(wire.visible[0]), pen)
 }
 
 fn dot(layout: &Layout, scene: &Scene, message: &Message, wire: &Wire, at: Point) -> Item {
@@ -396,19 +403,38 @@ fn dot(layout: &Layout, scene: &Scene, message: &Message, wire: &Wire, at: Point
     }
     // Replies keep to one side of the wire, so that they don't merge with the requests.
     let aside = |at: Point| at.moved(heading.normal(), if message.is_reply { diameter * 0.9 } else { 0.0 });
-    item(message, aside(at), bounds, aside(wire.at(wire.visible[0])), pen)
+    item(scene, message, aside(at), bounds, aside(wire.at(wire.visible[0])), pen)
+}
+
+/// Returns the CSS classes of a message in flight. While the learner has moves, one that isn't among them fades if it
+/// stands still.
+fn class(scene: &Scene, message: &Message) -> &'static str {
+    let is_still = match message.travel {
+        Travel::Waiting(_) => true,
+        Travel::Moving(..) => scene.paused,
+        Travel::Arriving | Travel::Lost(..) => false,
+    };
+    if message.tappable {
+        "message tappable"
+    } else if is_still && !scene.handles.is_empty() {
+        STALLED_CLASS
+    } else {
+        "message"
+    }
 }
 
 /// Creates a message's item, which isn't solid. `bounds` and the marks are relative to `at`.
-pub(crate) fn item(message: &Message, at: Point, bounds: Rect, origin: Point, pen: Pen) -> Item {
+pub(crate) fn item(
+    scene: &Scene,
+    message: &Message,
+    at: Point,
+    bounds: Rect,
+    origin: Point,
+    pen: Pen,
+) -> Item {
     let (key, class, origin, label) = match message.travel {
         Travel::Lost(..) => (Key::Lost(message.id), "lost-message", None, String::new()),
-        _ => (
-            Key::Message(message.id),
-            if message.tappable { "message tappable" } else { "message" },
-            Some(origin),
-            message.description.clone(),
-        ),
+        _ => (Key::Message(message.id), class(scene, message), Some(origin), message.description.clone()),
     };
     Item { at, origin, is_solid: false, ..Item::fixed(key, class, bounds.shifted(at), pen, label) }
 }

@@ -1,6 +1,6 @@
 //! Patterns for placing cards: tiers, rings and explicit positions.
 
-use crate::card::Size;
+use crate::card::{Size, Style};
 use crate::geometry::{Point, Rect, heading, point, rect};
 use crate::{Arrangement, Region, Requirements};
 
@@ -13,6 +13,8 @@ pub(crate) enum Pattern {
     Ring { members: Vec<usize>, hub: Option<usize>, clients: Vec<usize> },
     /// Positions as fractions of the area.
     Free(Vec<Point>),
+    /// The middles of the drawings, in pixels. A card that would stick out of the area is pushed back in.
+    Pinned(Vec<Point>),
 }
 
 /// The least room between two tiers, which leaves a dot enough of a path to be seen moving.
@@ -206,7 +208,13 @@ fn on_circle(index: usize, count: usize) -> Point {
 
 impl Pattern {
     /// Returns the cards' bounds and the cost of any wrapped tiers, or `None` if they don't fit in `area`.
-    pub fn place(&self, sizes: &[Size], mut area: Rect, may_overlap: bool) -> Option<(Vec<Rect>, f64)> {
+    pub fn place(
+        &self,
+        styles: &[Style],
+        sizes: &[Size],
+        mut area: Rect,
+        may_overlap: bool,
+    ) -> Option<(Vec<Rect>, f64)> {
         // Each box holds a card and its queue.
         let mut boxes: Vec<Rect> =
             sizes.iter().map(|size| rect(0.0, 0.0, size.width, size.height + size.queue)).collect();
@@ -243,13 +251,19 @@ impl Pattern {
                 }
                 hub.iter().for_each(|&index| boxes[index] = spread(boxes[index], point(0.5, 0.5), area));
             }
+            Pattern::Pinned(places) => {
+                for (index, it) in boxes.iter_mut().enumerate() {
+                    let offset = places[index].moved(styles[index].place(sizes[index], *it), -1.0);
+                    *it = it.shifted(offset).kept_inside(area);
+                }
+            }
             Pattern::Free(positions) => {
                 boxes.iter_mut().zip(positions).for_each(|(it, at)| *it = spread(*it, *at, area))
             }
         }
         let needs_check = match self {
             Pattern::Tiers { .. } => false,
-            Pattern::Ring { .. } => true,
+            Pattern::Ring { .. } | Pattern::Pinned(_) => true,
             Pattern::Free(_) => !may_overlap,
         };
         if needs_check && !are_apart(&boxes, area) {

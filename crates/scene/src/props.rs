@@ -2,6 +2,7 @@
 
 use faultline_model::{Hue, Tokens};
 
+use crate::bubble_slots::BubbleSlots;
 use crate::card::{Gauge, MIN_ART, Reading};
 use crate::geometry::{Point, Rect, point, rect};
 use crate::handle::MIN_HANDLE_DISTANCE;
@@ -54,8 +55,7 @@ pub(crate) struct PropNeeds {
     caption: String,
     /// The text of every request.
     requests: Vec<String>,
-    /// The most requests at once.
-    request_count: usize,
+    pub bubbles: BubbleSlots,
 }
 
 impl PropNeeds {
@@ -66,6 +66,7 @@ impl PropNeeds {
         if let Some(dial) = node.dial {
             grew |= widen(&mut self.dial_label, &clock_face::label(dial.offset));
         }
+        let mut offered = vec![];
         for Handle { gesture, text, stops, .. } in scene.handles_on(node.id) {
             if matches!(gesture, Gesture::Skew(_)) {
                 grew |= raise(&mut self.has_knob, true);
@@ -75,16 +76,29 @@ impl PropNeeds {
             } else if let Some(button) = Button::of(*gesture) {
                 grew |= raise(&mut self.buttons[button as usize], true)
                     | widen(&mut self.caption, controls::verb(*gesture, text));
-            } else if matches!(gesture, Gesture::Request(..)) && !self.requests.contains(text) {
-                self.requests.push(text.clone());
-                grew = true;
+                // The button will have to undo its fault in the same place.
+                grew |= match *gesture {
+                    Gesture::Crash(node) => {
+                        widen(&mut self.caption, controls::verb(Gesture::Restart(node), ""))
+                    }
+                    Gesture::Pause(node) => {
+                        widen(&mut self.caption, controls::verb(Gesture::Resume(node), ""))
+                    }
+                    _ => false,
+                };
+            } else if let Gesture::Request(_, request) = gesture {
+                offered.push(*request);
+                if !self.requests.contains(text) {
+                    self.requests.push(text.clone());
+                    grew = true;
+                }
             }
         }
-        grew | raise(&mut self.request_count, scene.requests_of(node.id).count())
+        grew | self.bubbles.include(&offered)
     }
 
     pub fn has_handles(&self) -> bool {
-        self.has_knob || self.buttons.contains(&true) || self.request_count > 0
+        self.has_knob || self.buttons.contains(&true) || !self.requests.is_empty()
     }
 
     /// Returns the room for a drawing whose side is `art`, and for these props. Bubbles wrap at about `wrap`.
@@ -127,16 +141,17 @@ impl PropNeeds {
             };
         }
         props.stand = props.size;
-        if self.request_count > 0 {
+        let bubble_count = self.bubbles.count();
+        if bubble_count > 0 {
             props.bubble_wrap = wrap.max(130.0);
             for text in &self.requests {
                 let size = props.bubble_size(text);
                 props.bubble = point(props.bubble.x.max(size.x), props.bubble.y.max(size.y));
             }
             let pitch = point(props.bubble.x + BUBBLE_GAP, props.bubble.y + BUBBLE_GAP);
-            props.columns = ((wrap * 1.4 / pitch.x) as usize).clamp(1, self.request_count);
+            props.columns = ((wrap * 1.4 / pitch.x) as usize).clamp(1, bubble_count);
             props.size.x = props.size.x.max(props.columns as f64 * pitch.x - BUBBLE_GAP);
-            props.size.y += self.request_count.div_ceil(props.columns) as f64 * pitch.y;
+            props.size.y += bubble_count.div_ceil(props.columns) as f64 * pitch.y;
         }
         props
     }

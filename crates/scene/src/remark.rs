@@ -3,6 +3,7 @@
 use crate::annotations::bubble_size;
 use crate::buttons::nearest_free;
 use crate::geometry::{Point, Rect, point, rect};
+use crate::messages::STALLED_CLASS;
 use crate::{Frame, Item, Key};
 
 /// The widths at which a remark's text may wrap, from best to worst.
@@ -26,6 +27,17 @@ impl Frame {
     /// Returns `true` if a remark at `bounds` would cover the verdict, a note or a handle.
     pub fn is_obscured_by(&self, bounds: Rect) -> bool {
         self.essentials().any(|it| it.overlaps(bounds))
+    }
+
+    /// Returns the bounds of everything but the ground, the wires and the messages that are passing by.
+    pub(crate) fn occupied(&self) -> Vec<Rect> {
+        let mut obstacles = self.essentials().collect();
+        let is_passing =
+            |item: &Item| matches!(item.key, Key::Message(_) | Key::Lost(_)) && item.class != STALLED_CLASS;
+        for item in self.items.iter().chain(&self.moving).filter(|item| !is_passing(item)) {
+            add_obstacles(item, &mut obstacles);
+        }
+        obstacles
     }
 
     /// Returns the bounds of everything that a remark must never cover.
@@ -60,7 +72,7 @@ impl Frame {
 /// Adds the parts of `item` that must stay visible. A card has room to spare, so only its contents count.
 fn add_obstacles(item: &Item, obstacles: &mut Vec<Rect>) {
     let is_obstacle = item.is_solid || matches!(item.key, Key::Gauge(..));
-    if matches!(item.key, Key::Node(_) | Key::Legend) {
+    if matches!(item.key, Key::Node(_) | Key::Legend | Key::Track(_)) {
         obstacles.extend(item.ink());
     } else if is_obstacle {
         obstacles.push(item.bounds.inflated(3.0));

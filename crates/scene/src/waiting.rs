@@ -149,7 +149,7 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, obstacles: &mut Vec<Rect>) -
                 trails.push(envelope.trail(message, &wire, at, bounds));
                 draw_count(&mut pen, envelope, messages.len());
             }
-            let item = messages::item(message, at, bounds, wire.at(wire.visible[0]), pen);
+            let item = messages::item(scene, message, at, bounds, wire.at(wire.visible[0]), pen);
             items.push(Item { is_solid: depth == 0, ..item });
             items.extend(drop_button(scene, message, area.at.moved(drop_offset(envelope), 1.0)));
         }

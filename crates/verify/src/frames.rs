@@ -28,10 +28,10 @@ pub fn draw(stills: &[Still], window: Window) -> Vec<Frame> {
         }
         planned.take_if(|(known, layouts)| *known != needs || layouts.len() != scenes.len());
         let (_, layouts) = planned.get_or_insert_with(|| {
-            let screen = Screen::lesson(window, *has_lower_pane);
+            let alone = plan(&needs, &staging.arrangement, Screen::lesson(window, *has_lower_pane));
             let layouts = match staging.previous {
-                Some(_) => plan_comparison(&needs, &staging.arrangement, screen).into(),
-                None => vec![plan(&needs, &staging.arrangement, screen)],
+                Some(_) => plan_comparison(&needs, &staging.arrangement, alone).into(),
+                None => vec![alone],
             };
             (needs, layouts)
         });

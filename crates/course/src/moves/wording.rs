@@ -1,8 +1,8 @@
-//! The words for moves: their labels, the reasons for refusing them, and the notes that teach them.
+//! The words for moves: their labels, and the reasons for refusing them.
 
 use faultline_i18n::{tr, trn};
 use faultline_model::format;
-use faultline_scene::{Gesture, Handle, Scene};
+use faultline_scene::{Gesture, Scene};
 
 use super::{OpenMove, Spent};
 use crate::{FaultMove, Rules};
@@ -15,30 +15,6 @@ pub(super) fn clock_error(offset: i64) -> String {
         1.. => tr!("{time} fast"),
         _ => tr!("{time} slow"),
     }
-}
-
-/// Returns the note that explains a gesture the first time that a learner meets it, after a stable name for it.
-/// Buttons that carry a caption need none, and neither do clocks once one of them has been turned.
-pub fn gesture_tip(gesture: Gesture, handles: &[Handle]) -> Option<(&'static str, &'static str)> {
-    let has = |gesture| handles.iter().any(|it| it.gesture == gesture);
-    let is_turned = |it: &Handle| {
-        matches!(it.gesture, Gesture::Skew(_)) && it.stops.get(it.stop).is_some_and(|stop| stop.0 != 0)
-    };
-    Some(match gesture {
-        Gesture::Deliver(id) | Gesture::Drop(id) if has(Gesture::Deliver(id)) && has(Gesture::Drop(id)) => {
-            ("drop", tr!("Tap a message to deliver it, or its ✕ to drop it"))
-        }
-        Gesture::Skew(_) if handles.iter().any(is_turned) => return None,
-        Gesture::Deliver(_) => ("deliver", tr!("Each message waits until you tap it")),
-        Gesture::Drop(_) => ("drop", tr!("Tap the ✕ to drop it")),
-        Gesture::TimeOut(_) => ("timeout", tr!("A timer runs out when you tap it")),
-        Gesture::Skew(_) => ("skew", tr!("Drag the hand to set the clock")),
-        Gesture::Slide(..) => ("slide", tr!("Drag the knob, and let go")),
-        Gesture::Cut(..) => ("cut", tr!("Tap a wire to cut it")),
-        Gesture::Split => ("split", tr!("Swipe between the machines to partition the network")),
-        Gesture::Catch(_) => ("catch", tr!("Tap a moving message to catch it")),
-        _ => return None,
-    })
 }
 
 impl FaultMove {

@@ -359,3 +359,14 @@ fn wrong_repair_that_stops_the_learners_attack_is_shown_failing_another() {
     assert_eq!(driver.repair().outcome(0), Some(RepairOutcome::AnotherAttack));
     assert!(driver.timeline.world().verdicts().iter().any(faultline_sim::VerdictView::is_violated));
 }
+
+#[test]
+fn a_stalled_message_does_not_claim_to_arrive() {
+    let mut driver = open(0);
+    let election = ["timeout S1", "deliver S1->S3 RequestVote", "deliver S3->S1 RequestVoteReply"];
+    election.into_iter().for_each(|key| driver.make(key));
+    let view = driver.timeline.world().view();
+    let stalled = view.in_flight.iter().find(|message| message.kind == "AppendEntries").unwrap();
+    driver.act(Touch::Tap(Target::Message(stalled.msg_id)));
+    assert_eq!(driver.remarks, ["This message is stuck in the network"]);
+}

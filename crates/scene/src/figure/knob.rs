@@ -57,10 +57,7 @@ pub(super) fn items(
         items.push(Item::decoration(Key::Track(handle.gesture), "knob-rail", caption, pen));
 
         let (mut pen, bounds) = (Pen::default(), Rect::around(Point::default(), DIAMETER, DIAMETER));
-        pen.rect("slide-knob", bounds, DIAMETER / 2.0);
-        for side in [-1.0, 1.0] {
-            pen.arrowhead("slide-arrow", point(side * 7.5, 0.0), point(side, 0.0), 4.0);
-        }
+        draw_grip(&mut pen, Point::default());
         if handle.is_hinted {
             draw_hint(&mut pen, bounds);
         }
@@ -68,4 +65,12 @@ pub(super) fn items(
         items.push(Item { at, label: handle.text.clone(), ..knob });
     }
     items
+}
+
+/// Draws the grip that marks something as draggable.
+pub(super) fn draw_grip(pen: &mut Pen, center: Point) {
+    pen.dot("slide-knob", center, DIAMETER);
+    for direction in [point(-1.0, 0.0), point(1.0, 0.0)] {
+        pen.arrowhead("slide-arrow", center.moved(direction, 7.5), direction, 4.0);
+    }
 }

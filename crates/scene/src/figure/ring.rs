@@ -120,7 +120,7 @@ impl Form {
     }
 
     /// Draws a member centered on the origin.
-    fn draw(self, pen: &mut Pen, node: &Node, member: &RingMember, size: Point) {
+    fn draw(self, pen: &mut Pen, node: &Node, member: &RingMember, size: Point, has_grip: bool) {
         let bounds = Rect::around(Point::default(), size.x, size.y);
         let mut rest = bounds.inflated(if matches!(self, Form::Row(_)) { -2.0 } else { -6.0 });
         let (slot, art, align) = match self {
@@ -134,6 +134,9 @@ impl Form {
         let art = Rect::around(slot.center(), art, art);
         draw_ground(pen, node, art);
         draw_body(pen, node, art, member.hue);
+        if has_grip {
+            super::knob::draw_grip(pen, point(art.x + 2.0, art.bottom() - 6.0));
+        }
         if !member.label.is_empty() {
             pen.text("dim", rest.take_bottom(15.0), align, HEADING, &member.label);
         }
@@ -455,11 +458,11 @@ impl FigureNeeds {
         for member in &ring.members {
             let Some((node, place)) = scene.node(member.node).zip(hosted.get(member.node)) else { continue };
             let mut pen = Pen::default();
-            form.draw(&mut pen, node, member, point(place.bounds.width, place.bounds.height));
             // On a ring, the member itself is the knob.
-            if super::knob::handles(scene)
-                .any(|it| it.is_hinted && matches!(it.gesture, Gesture::Slide(at, _) if at == node.id))
-            {
+            let knob = super::knob::handles(scene)
+                .find(|it| matches!(it.gesture, Gesture::Slide(at, _) if at == node.id));
+            form.draw(&mut pen, node, member, point(place.bounds.width, place.bounds.height), knob.is_some());
+            if knob.is_some_and(|knob| knob.is_hinted) {
                 draw_hint(&mut pen, Rect::around(Point::default(), place.bounds.width, place.bounds.height));
             }
             let is_solid = !matches!(form, Form::Dot(_));

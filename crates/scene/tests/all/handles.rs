@@ -2,8 +2,8 @@
 
 use faultline_model::{NodeId, Time};
 use faultline_scene::{
-    Defect, Density, Dial, Frame, Gesture, Handle, Key, Mark, Rect, Scene, Screen, Shape, Staging, Timer,
-    WINDOWS, check,
+    Defect, Density, Dial, Frame, Gesture, Handle, Key, Mark, Planner, Rect, Requirements, Scene, Screen,
+    Shape, Staging, Timer, WINDOWS, check,
 };
 
 use crate::fixtures::{self, text};
@@ -78,6 +78,55 @@ fn nothing_moves_when_handles_come_and_go() {
     assert_eq!(item(&mut before, Key::Node(S1)).bounds, item(&mut after, Key::Node(S1)).bounds);
     let crash = item(&mut before, Key::Handle(Gesture::Crash(S1))).at;
     assert_eq!(crash, item(&mut after, Key::Handle(Gesture::Restart(S1))).at);
+}
+
+#[test]
+fn a_bubble_keeps_its_place_when_another_goes() {
+    let (mut staging, mut scene) = cluster(2);
+    let requests = [request(0, "Read"), request(1, "Write")];
+    scene.handles = requests.to_vec();
+    staging.requirements.include(&scene);
+    let mut both = staging.still(&scene, phone());
+    for request in requests {
+        let key = Key::Handle(request.gesture);
+        scene.handles = vec![request];
+        assert_eq!(item(&mut staging.still(&scene, phone()), key).at, item(&mut both, key).at);
+    }
+}
+
+#[test]
+fn a_button_keeps_its_place_when_its_card_outgrows_the_layout() {
+    let (staging, mut scene) = cluster(2);
+    let (mut planner, mut needs) = (Planner::default(), Requirements::default());
+    let mut place = |scene: &mut Scene, gesture| {
+        scene.handles = vec![Handle::new(gesture)];
+        assert!(needs.include(scene));
+        let layout = planner.plan(&needs, &staging.arrangement, desktop());
+        item(&mut faultline_scene::frame(&layout, scene, 0.0), Key::Handle(gesture)).at
+    };
+    let pause = place(&mut scene, Gesture::Pause(S1));
+    scene.nodes[0].rows.push(text("inbox", "292"));
+    assert!(place(&mut scene, Gesture::Resume(S1)).distance(pause) < 0.5);
+}
+
+#[test]
+fn a_tip_is_beside_its_subject_and_covers_nothing() {
+    let (staging, mut scene) = cluster(3);
+    scene.handles.push(Handle::new(Gesture::Split));
+    let tips = scene.tips();
+    assert_eq!(tips[0].name, "partition");
+    for screen in [phone(), desktop()] {
+        let mut frame = staging.still(&scene, screen);
+        let drawn: Vec<_> = tips.iter().filter_map(|&tip| Some((tip, frame.draw_tip(tip)?))).collect();
+        assert!(!drawn.is_empty());
+        for (tip, bubble) in drawn {
+            assert!(bubble.bounds.inflated(20.0).overlaps(item(&mut frame, tip.subject).bounds), "{tip:?}");
+            assert!(!frame.is_obscured_by(bubble.bounds) && bubble.clipped.is_none(), "{tip:?}");
+        }
+    }
+    let timer = tips[tips.len() - 1];
+    scene.handles.clear();
+    assert_eq!(staging.still(&scene, desktop()).draw_tip(timer), None, "its subject is gone");
 }
 
 #[test]

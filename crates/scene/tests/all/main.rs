@@ -208,9 +208,11 @@ fn a_comparison_does_not_hide_values_that_fit_without_it() {
 }
 
 #[test]
-fn a_comparison_on_a_phone_keeps_the_arrangement() {
-    let screen = Screen::lesson(Window::new(390, 750), false);
-    for (name, (mut staging, scene)) in [("paxos", fixtures::paxos()), ("raft", fixtures::raft())] {
+fn a_comparison_keeps_the_arrangement() {
+    let screens = [Screen::lesson(Window::new(390, 750), false), desktop()];
+    let cases =
+        screens.map(|screen| [(screen, "paxos", fixtures::paxos()), (screen, "raft", fixtures::raft())]);
+    for (screen, name, (mut staging, scene)) in cases.into_iter().flatten() {
         let mut first_is_above_last = |previous: Option<Scene>| {
             staging.previous = previous.map(Into::into);
             let mut frame = staging.still(&scene, screen);

@@ -92,17 +92,28 @@ fn a_partition_is_a_crack_with_a_heal_button() {
 }
 
 #[test]
-fn the_sides_of_a_crack_slide_apart() {
+fn a_partition_moves_no_machine() {
     let (staging, mut scene) = partitioned();
-    let distances = |scene: &Scene| {
+    let places = |scene: &Scene| {
         let mut frame = staging.still(scene, desktop());
-        let [a, b, c] = [0, 1, 2].map(|node| item(&mut frame, Key::Node(NodeId(node))).at);
-        (a.distance(b), b.distance(c).round())
+        [0, 1, 2].map(|node| item(&mut frame, Key::Node(NodeId(node))).at)
     };
-    let (across, within) = distances(&scene);
+    let apart = places(&scene);
     scene.links.iter_mut().for_each(|link| link.cut = [false; 2]);
-    assert!(across > distances(&scene).0);
-    assert_eq!(within, distances(&scene).1);
+    assert_eq!(apart, places(&scene));
+}
+
+#[test]
+fn waiting_traveling_and_stalled_messages_look_different() {
+    let (staging, mut scene) = waiting(&[(0, 1, 50)]);
+    send(&mut scene, 1, 2, "Vote?", 50);
+    let look = |scene: &Scene, id| {
+        let message = item(&mut staging.still(scene, desktop()), Key::Message(MsgId(id))).clone();
+        (message.class, message.marks.iter().any(|mark| mark.class == "deliver-button"))
+    };
+    assert_eq!([look(&scene, 0), look(&scene, 1)], [("message tappable", true), ("message", false)]);
+    scene.paused = true;
+    assert_eq!(look(&scene, 1), ("message stalled", false));
 }
 
 #[test]
