@@ -191,6 +191,9 @@ pub struct Step {
     /// Replaces the lesson's arrangement.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layout: Option<Arrangement>,
+    /// The author's reason for moving the previous step's machines. Empty if they must keep their places.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub rearranged: String,
     /// Takes precedence over the lesson's casting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub casting: Option<Casting>,

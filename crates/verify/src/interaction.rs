@@ -50,14 +50,13 @@ pub(super) fn check_shape(lesson: &Lesson, report: &mut Report) {
         report.record(
             LessonCheck::StepsAreInteractive,
             &step_subject(lesson, index),
-            check_continuity(lesson, index),
+            check_colors(lesson, index),
         );
     }
 }
 
-/// Checks that the machines of a step look as they did in the one before, and keep their arrangement. A step
-/// says otherwise by having a `layout` of its own, or a `cast` entry for the machine.
-fn check_continuity(lesson: &Lesson, index: usize) -> Result<String, String> {
+/// Checks that the machines of a step have the colors that they had in the one before, unless its `cast` says otherwise.
+fn check_colors(lesson: &Lesson, index: usize) -> Result<String, String> {
     let [Some((earlier_staging, earlier)), Some((staging, scene))] =
         [index - 1, index].map(|it| still_staging(lesson, it, false))
     else {
@@ -65,13 +64,6 @@ fn check_continuity(lesson: &Lesson, index: usize) -> Result<String, String> {
     };
     let step = &lesson.steps[index];
     let is_same = |a: &Node, b: &Node| a.key == b.key;
-    let has_same_cast = scene.nodes.len() == earlier.nodes.len()
-        && scene.nodes.iter().zip(&earlier.nodes).all(|(a, b)| is_same(a, b));
-    if has_same_cast && step.layout.is_none() && staging.arrangement != earlier_staging.arrangement {
-        return Err(
-            "the machines change places; repeat the earlier `layout`, or state the new one".to_owned()
-        );
-    }
     let look = |casting: &faultline_course::Casting, node: &Node| {
         let parts = casting
             .parts

@@ -20,6 +20,7 @@ mod interaction;
 mod known_failures;
 mod language;
 mod ordering;
+mod places;
 mod play;
 mod random_play;
 mod reference_values;
@@ -61,6 +62,8 @@ pub enum LessonCheck {
     /// At every pause and outcome, at each standard window size, nothing overlaps, is clipped or is too small,
     /// and no color is unexplained.
     FramesAreLegible,
+    /// Machines and their buttons stay where they are during a step, and machines between steps with the same cast.
+    MachinesKeepPlaces,
     /// Every run ends with a banner whose color agrees with the run.
     OutcomesAreShown,
     /// The last frame of each repair and dial value agrees with its verdict, whichever attack the learner used.
@@ -72,7 +75,7 @@ pub enum LessonCheck {
     /// No dare is earned by an earlier one's solution, background traffic or luck, and each can be won late and in order.
     DaresAreIndependent,
     /// A lesson ends with a playground, at least half of the steps are played on the stage, at most two are answered from a
-    /// list, and machines keep their color and their place unless a step says otherwise.
+    /// list, and machines keep their color unless a step says otherwise.
     StepsAreInteractive,
     /// Random taps, drags and undos in an open task or a playground all get a response, and lead to legible frames with a
     /// truthful verdict.
@@ -111,6 +114,7 @@ impl LessonCheck {
         LessonCheck::StepsAreReversible,
         LessonCheck::RunsAreWatchable,
         LessonCheck::FramesAreLegible,
+        LessonCheck::MachinesKeepPlaces,
         LessonCheck::OutcomesAreShown,
         LessonCheck::AnswersMatchPictures,
         LessonCheck::TasksNeedThought,
@@ -152,6 +156,7 @@ impl LessonCheck {
             LessonCheck::StepsAreReversible => "every step loads and rewinds",
             LessonCheck::RunsAreWatchable => "notes appear and runs are easy to follow",
             LessonCheck::FramesAreLegible => "frames have no layout defects",
+            LessonCheck::MachinesKeepPlaces => "machines and buttons keep their places",
             LessonCheck::OutcomesAreShown => "every run ends with a banner that agrees with it",
             LessonCheck::AnswersMatchPictures => "right answers look right, and wrong ones look wrong",
             LessonCheck::TasksNeedThought => "tasks can't be won without thought",
@@ -328,6 +333,7 @@ enum Task {
     RandomPlay(usize),
     ImpatientPlay(usize),
     Dares(usize),
+    Places,
     Text,
 }
 
@@ -342,6 +348,7 @@ impl Task {
             LessonCheck::TextFits => matches!(self, Task::Step(_)),
             LessonCheck::DaresAreIndependent => matches!(self, Task::Dares(_)),
             LessonCheck::AnswersMatchPictures => matches!(self, Task::Verdicts(_)),
+            LessonCheck::MachinesKeepPlaces => matches!(self, Task::Places),
             LessonCheck::FixesHold => matches!(self, Task::Searches(_)),
             LessonCheck::GoalsCanBeReached | LessonCheck::RunsAreWatchable => {
                 !matches!(self, Task::RandomPlay(_) | Task::Dares(_))
@@ -380,7 +387,8 @@ impl Checker {
                 Task::Verdicts(it),
             ]
         }));
-        let tasks = tasks.chain((0..lesson.quiz.len()).map(Task::Quiz)).chain([Task::Text]).collect();
+        let tasks =
+            tasks.chain((0..lesson.quiz.len()).map(Task::Quiz)).chain([Task::Places, Task::Text]).collect();
         Checker {
             lesson: Arc::new(lesson),
             report,
@@ -463,7 +471,7 @@ impl Checker {
             | Task::RandomPlay(step)
             | Task::ImpatientPlay(step)
             | Task::Dares(step) => step == index,
-            Task::Quiz(_) | Task::Text => false,
+            Task::Quiz(_) | Task::Places | Task::Text => false,
         });
         self
     }
@@ -502,6 +510,7 @@ impl Checker {
             Some(Task::ImpatientPlay(step)) => {
                 interaction::check_impatient_play(lesson, step, *play_percent, report)
             }
+            Some(Task::Places) => places::check_places(lesson, report),
             Some(Task::Text) => {
                 language::check_language(lesson, rehearsals, report);
                 answers::check_answers(lesson, report);

@@ -211,6 +211,8 @@ run_form! {
         pub about: String,
         /// Replaces the lesson's arrangement of nodes.
         pub layout: Option<Arrangement>,
+        /// The reason why the previous step's machines change places in this one. Learners don't see it.
+        pub rearranged: String,
         /// Overrides the lesson's `cast`, field by field.
         pub cast: SpannedMap<PartForm>,
         /// Colors that take precedence over the lesson's.

@@ -134,6 +134,7 @@ fn add_run_block(step: &mut Step, fence: &Fence<'_>, context: &BlockContext<'_>)
             context.refer(context.span_of_key("layout"), Name::Layout);
         }
         step.layout = form.layout;
+        step.rearranged = form.rearranged;
         let mut casting = context.casting(form.cast, form.colors, form.figure);
         step.labels = match stage.settings.protocol.as_deref().map(|slug| context.presentation(slug)) {
             Some(presentation) => {

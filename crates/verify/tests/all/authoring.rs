@@ -83,6 +83,16 @@ fn frame_check_reports_a_planted_overlap() {
 }
 
 #[test]
+fn machines_may_change_places_only_for_a_reason() {
+    let swapped = "per-second: 20ms\nlayout: { tiers: [[S2], [S3], [S1]] }";
+    let check = LessonCheck::MachinesKeepPlaces;
+    assert_fails(&edited_example("per-second: 20ms", swapped), check, "rearranged");
+    let excused = edited_example("per-second: 20ms", &format!("{swapped}\nrearranged: They form a chain"));
+    let report = Checker::new(excused).only_check(check).finish();
+    assert!(report.passed(), "{report}");
+}
+
+#[test]
 fn outcome_check_reports_missing_and_misleading_banners() {
     for (from, to, expected) in [
         ("at-end: true, tone: good,", "at-end: true,", "needs a `tone`"),
