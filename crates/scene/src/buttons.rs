@@ -7,6 +7,7 @@ use crate::mark::{Align, Pen, Shape};
 use crate::{Font, Gesture, Handle, Item, Key, Layout, Scene};
 
 const FONT: Font = Font::bold(14.0);
+const BUTTON_SIZE: f64 = 48.0;
 /// The distance between the positions that [`nearest_free`] tries, in pixels.
 const GRID: f64 = 6.0;
 
@@ -39,16 +40,14 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: 
     let (area, mut items) = (layout.regions.area, vec![]);
     for (gesture, label) in [(Gesture::Split, tr!("Partition")), (Gesture::Heal, tr!("Heal"))] {
         let Some(handle) = find(scene, &[gesture]) else { continue };
-        let bounds = Rect::around(Point::default(), (FONT.width(label) + 14.0).max(48.0), 48.0);
-        let (mut pen, mut face) = (Pen::default(), bounds.inflated(-2.0));
         let is_heal = gesture == Gesture::Heal;
-        pen.rect(if is_heal { "network-button" } else { "network-button fault" }, face, 22.0);
-        if !is_heal {
-            let zigzag = [(-11.0, -9.0), (-4.0, -14.0), (3.0, -7.0), (11.0, -12.0)].map(|(x, y)| point(x, y));
-            pen.add("cross", Shape::Polyline(zigzag.to_vec()));
-            face.take_top(10.0);
-        }
-        pen.text(if is_heal { "accent" } else { "bad" }, face, Align::Center, FONT, label);
+        let labeled =
+            Rect::around(Point::default(), (FONT.width(label) + 14.0).max(BUTTON_SIZE), BUTTON_SIZE);
+        // On a crowded stage, the Partition button is only its icon.
+        let has_label = is_heal || nearest_free(area.center(), labeled, area, obstacles, &|_| 0.0).is_some();
+        let bounds =
+            if has_label { labeled } else { Rect::around(Point::default(), BUTTON_SIZE, BUTTON_SIZE) };
+        let pen = draw_button(bounds, is_heal, has_label.then_some(label));
 
         let crack = if is_heal { crack } else { &[] };
         let stray = |at: Point| crack.iter().map(|it| 4.0 * it.distance(at)).reduce(f64::min).unwrap_or(0.0);
@@ -76,6 +75,21 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: 
         items.push(item(handle, at, bounds, pen, label.to_owned()));
     }
     items
+}
+
+fn draw_button(bounds: Rect, is_heal: bool, label: Option<&str>) -> Pen {
+    let (mut pen, mut face) = (Pen::default(), bounds.inflated(-2.0));
+    pen.rect(if is_heal { "network-button" } else { "network-button fault" }, face, 22.0);
+    if !is_heal {
+        let rise = if label.is_some() { 10.0 } else { 0.0 };
+        let zigzag = [(-11.0, 1.0), (-4.0, -4.0), (3.0, 3.0), (11.0, -2.0)].map(|(x, y)| point(x, y - rise));
+        pen.add("cross", Shape::Polyline(zigzag.to_vec()));
+        face.take_top(rise);
+    }
+    if let Some(label) = label {
+        pen.text(if is_heal { "accent" } else { "bad" }, face, Align::Center, FONT, label);
+    }
+    pen
 }
 
 /// Returns the cheapest position at which `shape`, which is relative to it, is inside `area` and clear of

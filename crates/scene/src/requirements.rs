@@ -4,6 +4,7 @@
 //! message and every note and handle. If a learner's own run needs more, the requirements grow and the stage is
 //! laid out again.
 
+use faultline_i18n::tr;
 use faultline_model::{FigureKind, Hue, NodeId, Prominence, SortedMap};
 
 use crate::figure::{FigureNeeds, renderer};
@@ -11,7 +12,7 @@ use crate::legend::{Entry, Swatch};
 use crate::messages::traveling_with;
 use crate::props::PropNeeds;
 use crate::waiting::{STOP_PERCENTS, WaitingArea};
-use crate::{Font, Message, Node, Note, Row, Scene, Travel, Value, card};
+use crate::{Font, Gesture, Message, Node, Note, Row, Scene, Travel, Value, card};
 
 /// The largest extent of everything that appears during a run. It only ever grows.
 ///
@@ -143,6 +144,14 @@ impl Requirements {
             if !self.has_fixed_sizes {
                 grew |= (has_text || needs.status.is_empty() || node.queue.is_some())
                     && needs.include_contents(node);
+                // Pressing a button mustn't move it, so the status that it leads to has room in advance.
+                for handle in scene.handles_on(node.id) {
+                    grew |= match handle.gesture {
+                        Gesture::Crash(_) => widen(&mut needs.status, tr!("crashed")),
+                        Gesture::Pause(_) => widen(&mut needs.status, tr!("paused")),
+                        _ => false,
+                    };
+                }
             } else if has_text {
                 let ems = Font::regular(1.0).width(&node.status).ceil();
                 grew |= ems > STATUS_EMS.0 && raise(&mut self.status_ems, ems.min(STATUS_EMS.1));

@@ -40,6 +40,15 @@ impl Scene {
             tips.extend(subjects.map(|subject| Tip { name: "partition", text, subject }));
         }
         tips.extend(self.handles.iter().filter_map(|handle| self.tip_for(handle.gesture)));
+        // A handle may be too deep in its card or figure for a tip to get near it.
+        for tip in tips.clone() {
+            let owner = match tip.subject {
+                Key::Handle(Gesture::Slide(..)) => Key::Figure,
+                Key::Handle(Gesture::Skew(node) | Gesture::TimeOut(node)) => Key::Node(node),
+                _ => continue,
+            };
+            tips.push(Tip { subject: owner, ..tip });
+        }
         tips
     }
 

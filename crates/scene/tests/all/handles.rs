@@ -124,7 +124,7 @@ fn a_tip_is_beside_its_subject_and_covers_nothing() {
             assert!(!frame.is_obscured_by(bubble.bounds) && bubble.clipped.is_none(), "{tip:?}");
         }
     }
-    let timer = tips[tips.len() - 1];
+    let timer = *tips.iter().find(|tip| tip.name == "timeout").unwrap();
     scene.handles.clear();
     assert_eq!(staging.still(&scene, desktop()).draw_tip(timer), None, "its subject is gone");
 }
