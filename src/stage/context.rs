@@ -184,7 +184,7 @@ impl StageContext {
     /// Returns `true` if dragging across the stage draws a partition. Reactive.
     pub fn can_draw(self) -> bool {
         let has_handle =
-            || self.scene.with(|scene| scene.handles.iter().any(|it| it.gesture == Gesture::Split));
+            || self.scene.with(|scene| scene.handles.iter().any(|it| it.gesture == Gesture::Partition));
         has_handle() || self.partition_tool_open.get()
     }
 

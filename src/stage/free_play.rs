@@ -14,7 +14,7 @@ use crate::session::{
 use crate::ui::*;
 
 /// The faults that have handles. The menus have the rest.
-const FAULTS: [FaultMove; 4] = [FaultMove::Catch, FaultMove::Timeout, FaultMove::Crash, FaultMove::Split];
+const FAULTS: [FaultMove; 4] = [FaultMove::Catch, FaultMove::Timeout, FaultMove::Crash, FaultMove::Partition];
 
 /// A copyable handle to the moves on a session's run. There is no goal and no budget.
 #[derive(Clone, Copy)]

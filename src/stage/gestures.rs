@@ -12,7 +12,7 @@ use wasm_bindgen::JsCast;
 
 use super::context::StageContext;
 use super::focus::{event_target_of, navigate};
-use super::partition::{extend, split_along};
+use super::partition::{extend, partition_along};
 use super::view_tool::move_node;
 use super::viewport::Viewport;
 use super::{handles, ring};
@@ -315,7 +315,7 @@ impl Gestures {
         } else if gesture == Some(Gesture::Draw) {
             let line = stage.sketch.try_update(std::mem::take).unwrap_or_default();
             if is_complete {
-                split_along(stage, &line);
+                partition_along(stage, &line);
             }
         }
     }

@@ -34,12 +34,12 @@ fn groups_for(stage: StageContext, line: &[Point]) -> Option<Vec<Vec<NodeId>>> {
 }
 
 /// Partitions the network along `line`.
-pub fn split_along(stage: StageContext, line: &[Point]) {
+pub fn partition_along(stage: StageContext, line: &[Point]) {
     match groups_for(stage, line) {
-        groups if handles::find(stage, Gesture::Split).is_some() => {
-            stage
-                .controller
-                .send(Touch::Split(groups.and_then(|groups| groups.into_iter().next()).unwrap_or_default()));
+        groups if handles::find(stage, Gesture::Partition).is_some() => {
+            stage.controller.send(Touch::Partition(
+                groups.and_then(|groups| groups.into_iter().next()).unwrap_or_default(),
+            ));
         }
         Some(groups) => {
             stage.editor.act_or_warn(Action::Partition(groups));

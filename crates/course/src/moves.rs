@@ -15,20 +15,20 @@ use crate::{ClientRequest, FaultMove, Rules};
 /// The maximum number of events in one stretch of a move. It ends an endless exchange of messages.
 const MAX_EVENTS: usize = 2_000;
 /// The most machines that a partition can divide, since every way to do so is a move.
-const MAX_SPLIT_NODES: usize = 8;
+const MAX_PARTITION_NODES: usize = 8;
 
 /// A gesture and, if it's a drag or a swipe, where it ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OpenMove {
     pub gesture: Gesture,
-    /// The index of a knob's stop. For a split, a bit for each visible node that isn't on the first one's side.
+    /// The index of a knob's stop. For a partition, a bit for each visible node that isn't on the first one's side.
     pub stop: usize,
 }
 
-/// Returns the split among `moves` if there's just one, as with two machines, so that it needs no choice of sides.
-pub fn only_split(moves: &[OpenMove]) -> Option<OpenMove> {
-    let mut splits = moves.iter().filter(|it| it.gesture == Gesture::Split);
-    splits.next().copied().filter(|_| splits.next().is_none())
+/// Returns the partition among `moves` if there's just one, as with two machines, so that it needs no choice of sides.
+pub fn only_partition(moves: &[OpenMove]) -> Option<OpenMove> {
+    let mut partitions = moves.iter().filter(|it| it.gesture == Gesture::Partition);
+    partitions.next().copied().filter(|_| partitions.next().is_none())
 }
 
 /// A system that moves are made on: a timeline for the learner, and a bare world for the search.
@@ -91,7 +91,7 @@ fn observed_stop(request: &ClientRequest, world: &dyn AnyWorld) -> Option<usize>
 
 impl FaultMove {
     /// The number of kinds of fault.
-    const COUNT: usize = FaultMove::Split as usize + 1;
+    const COUNT: usize = FaultMove::Partition as usize + 1;
 
     /// Returns the fault that a gesture injects, if any.
     fn of(gesture: Gesture) -> Option<FaultMove> {
@@ -104,7 +104,7 @@ impl FaultMove {
             Gesture::Pause(_) => FaultMove::Pause,
             Gesture::Skew(_) => FaultMove::Skew,
             Gesture::Cut(..) => FaultMove::Cut,
-            Gesture::Split => FaultMove::Split,
+            Gesture::Partition => FaultMove::Partition,
             _ => return None,
         })
     }
@@ -252,7 +252,7 @@ impl Rules {
             }
         }
 
-        if is_known(FaultMove::Cut) || is_known(FaultMove::Split) {
+        if is_known(FaultMove::Cut) || is_known(FaultMove::Partition) {
             let links = &moment.view().links;
             for link in links.iter().filter(|_| is_known(FaultMove::Cut)) {
                 let (a, b) = (link.from.node, link.to.node);
@@ -260,8 +260,8 @@ impl Rules {
                     add(if link.cut { Gesture::Reconnect(a, b) } else { Gesture::Cut(a, b) }, 0);
                 }
             }
-            if allows(FaultMove::Split) && (2..=MAX_SPLIT_NODES).contains(&nodes.len()) {
-                (1..1 << (nodes.len() - 1)).for_each(|sides: usize| add(Gesture::Split, sides << 1));
+            if allows(FaultMove::Partition) && (2..=MAX_PARTITION_NODES).contains(&nodes.len()) {
+                (1..1 << (nodes.len() - 1)).for_each(|sides: usize| add(Gesture::Partition, sides << 1));
             }
             if links.iter().any(|link| link.cut) {
                 add(Gesture::Heal, 0);
@@ -271,12 +271,12 @@ impl Rules {
     }
 
     /// Returns the move that puts the nodes in `side` on one side of a partition, and all others on the other.
-    pub fn split(&self, cast: &Cast, side: &[NodeId]) -> OpenMove {
+    pub fn partition(&self, cast: &Cast, side: &[NodeId]) -> OpenMove {
         let nodes = self.visible_nodes(cast);
         let is_apart = |node: &NodeId| side.contains(node) != side.contains(&nodes[0]);
-        let bits = nodes.iter().take(MAX_SPLIT_NODES).enumerate();
+        let bits = nodes.iter().take(MAX_PARTITION_NODES).enumerate();
         OpenMove {
-            gesture: Gesture::Split,
+            gesture: Gesture::Partition,
             stop: bits.map(|(bit, node)| usize::from(is_apart(node)) << bit).sum(),
         }
     }
@@ -328,10 +328,13 @@ impl Rules {
             Gesture::Skew(node) => format!("skew {} {}", cast.name(node), Offset(self.clocks[stop])),
             Gesture::Cut(a, b) => on_node(&on_node("cut", a), b),
             Gesture::Reconnect(a, b) => on_node(&on_node("reconnect", a), b),
-            Gesture::Split => {
+            Gesture::Partition => {
                 let names =
                     |side: &Vec<NodeId>| side.iter().map(|&it| cast.name(it)).collect::<Vec<_>>().join(" ");
-                format!("split {}", self.sides(cast, stop).iter().map(names).collect::<Vec<_>>().join(" | "))
+                format!(
+                    "partition {}",
+                    self.sides(cast, stop).iter().map(names).collect::<Vec<_>>().join(" | ")
+                )
             }
             Gesture::Heal => "heal".to_owned(),
         }
@@ -366,7 +369,7 @@ impl Rules {
             Gesture::Skew(node) => vec![Action::Skew(node, self.clocks[stop])],
             Gesture::Cut(a, b) => vec![Action::Cut(a, b), Action::Cut(b, a)],
             Gesture::Reconnect(a, b) => vec![Action::Heal(a, b), Action::Heal(b, a)],
-            Gesture::Split => vec![Action::Partition(self.sides(world.cast(), stop))],
+            Gesture::Partition => vec![Action::Partition(self.sides(world.cast(), stop))],
             Gesture::Heal => vec![Action::HealAll],
         }
     }

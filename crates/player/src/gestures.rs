@@ -1,7 +1,7 @@
 //! Turns taps, drags and swipes on the stage into legal moves, or says why they make none.
 
 use faultline_course::Rules;
-use faultline_course::moves::{OpenMove, Spent, only_split};
+use faultline_course::moves::{OpenMove, Spent, only_partition};
 use faultline_i18n::tr;
 use faultline_model::{Cast, Duration, MsgId, NodeId};
 use faultline_scene::{Face, Gesture, Overlay, Scene, Target};
@@ -55,7 +55,7 @@ impl GestureRecognizer {
                 Intent::Move(chosen)
             }
             Touch::Use(chosen) => self.press(chosen, offer, cast),
-            Touch::Split(ref side) => self.split(side, offer, cast),
+            Touch::Partition(ref side) => self.partition(side, offer, cast),
             Touch::Drag(dragged) => {
                 self.dragged = Some(dragged);
                 Intent::Preview
@@ -106,8 +106,8 @@ impl GestureRecognizer {
             return Intent::Move(chosen);
         }
         let reason = match chosen.gesture {
-            Gesture::Split if chosen.stop == 0 && offer.has(Gesture::Split) => {
-                return self.press_split(offer, cast);
+            Gesture::Partition if chosen.stop == 0 && offer.has(Gesture::Partition) => {
+                return self.press_partition(offer, cast);
             }
             _ if offer.moves.is_empty() => offer.idle_reason.to_owned(),
             Gesture::Skew(_) if offer.has(chosen.gesture) => {
@@ -118,11 +118,11 @@ impl GestureRecognizer {
         Intent::Remark(chosen.gesture.node().map(Target::Node), reason)
     }
 
-    /// Handles the Split button, which first lets the learner tap the machines of one side, and then parts them.
-    fn press_split(&mut self, offer: &Offer<'_>, cast: &Cast) -> Intent {
-        match (only_split(&offer.moves), self.picked.take()) {
+    /// Handles the Partition button, which first lets the learner tap the machines of one side, and then parts them.
+    fn press_partition(&mut self, offer: &Offer<'_>, cast: &Cast) -> Intent {
+        match (only_partition(&offer.moves), self.picked.take()) {
             (Some(only), _) => Intent::Move(only),
-            (None, Some(side)) => self.split(&side, offer, cast),
+            (None, Some(side)) => self.partition(&side, offer, cast),
             (None, None) => {
                 self.picked = Some(vec![]);
                 Intent::Remark(None, tr!("Tap the machines on one side, then Partition again").to_owned())
@@ -131,11 +131,11 @@ impl GestureRecognizer {
     }
 
     /// Partitions the network into `side` and the rest.
-    fn split(&mut self, side: &[NodeId], offer: &Offer<'_>, cast: &Cast) -> Intent {
+    fn partition(&mut self, side: &[NodeId], offer: &Offer<'_>, cast: &Cast) -> Intent {
         self.picked = None;
         let Some(rules) = offer.rules else { return Intent::Remark(None, offer.idle_reason.to_owned()) };
-        match rules.split(cast, side) {
-            OpenMove { stop: 0, .. } => Intent::Remark(None, rules.refusal(Gesture::Split, &offer.spent)),
+        match rules.partition(cast, side) {
+            OpenMove { stop: 0, .. } => Intent::Remark(None, rules.refusal(Gesture::Partition, &offer.spent)),
             chosen => self.press(chosen, offer, cast),
         }
     }
@@ -167,7 +167,7 @@ impl Offer<'_> {
             (_, None) => self.idle_reason,
             (Some(Target::Message(id)), Some(rules)) => describe_message(id, rules, scene, world),
             (Some(Target::Node(_)), _) => self.idle_reason,
-            (None, _) if self.has(Gesture::Split) => {
+            (None, _) if self.has(Gesture::Partition) => {
                 tr!("Swipe between the machines to partition the network")
             }
             (None, _) => tr!("Tap a message, a bubble or a button"),

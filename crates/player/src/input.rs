@@ -131,7 +131,7 @@ pub enum Touch {
     /// Lets go of a knob without making its move.
     CancelDrag,
     /// Swipes between these machines and the rest.
-    Split(Vec<NodeId>),
+    Partition(Vec<NodeId>),
 }
 
 macro_rules! impl_from {

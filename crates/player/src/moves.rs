@@ -31,6 +31,10 @@ impl Move {
     /// Returns `true` if an author could write `key` as `name`. Case, spacing and the spelling of signs don't matter, and
     /// the kind of a timer can be left out.
     pub fn is_named(key: &str, name: &str) -> bool {
+        // Saved progress and submitted homework may have a partition's former name.
+        if let Some((sides, named)) = key.strip_prefix("partition ").zip(name.strip_prefix("split ")) {
+            return Move::is_named(sides, named);
+        }
         let normalize = |key: &str| key.replace([' ', '+'], "").replace('−', "-");
         let short =
             key.rsplit_once(' ').filter(|_| key.starts_with("timeout ")).map_or(key, |(short, _)| short);

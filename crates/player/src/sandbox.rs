@@ -49,7 +49,7 @@ pub fn adapt(authored: &Lesson, scenario: &Scenario) -> Lesson {
         (step.per_second, step.chart) = (own.per_second, own.chart);
         step.playground = own.playground.map(|playground| Playground { controls: vec![], ..playground });
     } else {
-        let budget = [FaultMove::Catch, FaultMove::Crash, FaultMove::Split]
+        let budget = [FaultMove::Catch, FaultMove::Crash, FaultMove::Partition]
             .map(|fault| (fault, Rules::UNLIMITED))
             .to_vec();
         (lesson.slug, step.stage) = (String::new(), Some(Stage::default()));

@@ -35,10 +35,10 @@ pub(crate) fn item(handle: &Handle, at: Point, bounds: Rect, mut pen: Pen, label
     Item { at, ..Item::fixed(Key::Handle(handle.gesture), "handle-button", bounds.shifted(at), pen, label) }
 }
 
-/// Returns the Split and Heal buttons, and adds them to `obstacles`. `crack` is the middle line of the crack, if any.
+/// Returns the Partition and Heal buttons, and adds them to `obstacles`. `crack` is the middle line of the crack, if any.
 pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: &mut Vec<Rect>) -> Vec<Item> {
     let (area, mut items) = (layout.regions.area, vec![]);
-    for (gesture, label) in [(Gesture::Split, tr!("Partition")), (Gesture::Heal, tr!("Heal"))] {
+    for (gesture, label) in [(Gesture::Partition, tr!("Partition")), (Gesture::Heal, tr!("Heal"))] {
         let Some(handle) = find(scene, &[gesture]) else { continue };
         let is_heal = gesture == Gesture::Heal;
         let labeled =

@@ -376,7 +376,7 @@ impl Frame {
         }
     }
 
-    /// Draws the Split and Heal buttons and the waiting messages, in the room that everything else has left.
+    /// Draws the Partition and Heal buttons and the waiting messages, in the room that everything else has left.
     fn draw_network_handles(&mut self, layout: &Layout, scene: &Scene) {
         let layout = self.adjusted_layout.as_deref().unwrap_or(layout);
         self.obstacles = self.items.iter().filter(|item| item.is_solid).map(|item| item.bounds).collect();

@@ -40,7 +40,7 @@ pub enum Gesture {
     /// Restores a link that was cut. Its handle is the wire.
     Reconnect(NodeId, NodeId),
     /// Partitions the network. A swipe across the ground, or a button that picks the sides by tapping.
-    Split,
+    Partition,
     /// Heals every link. A button on the crack.
     Heal,
 }

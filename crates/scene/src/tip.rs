@@ -33,10 +33,10 @@ impl Scene {
     pub fn tips(&self) -> Vec<Tip> {
         let mut tips = vec![];
         // Nothing on the stage suggests a swipe, so that comes first.
-        if find(self, &[Gesture::Split]).is_some() {
+        if find(self, &[Gesture::Partition]).is_some() {
             let text = tr!("Swipe between machines to partition them");
             let gaps = self.links.iter().map(|link| Key::Wire(link.ends[0], link.ends[1]));
-            let subjects = gaps.chain([Key::Handle(Gesture::Split)]);
+            let subjects = gaps.chain([Key::Handle(Gesture::Partition)]);
             tips.extend(subjects.map(|subject| Tip { name: "partition", text, subject }));
         }
         tips.extend(self.handles.iter().filter_map(|handle| self.tip_for(handle.gesture)));

@@ -42,8 +42,8 @@ pub fn silent_faults(lesson: &Arc<Lesson>, step: usize) -> Result<Vec<Gesture>, 
     let mut driver = start()?;
     let mut faults = rules.legal_moves(driver.timeline.world(), &Spent::default());
     faults.retain(|it| {
-        use Gesture::{Crash, Cut, Pause, Reboot, Split};
-        matches!(it.gesture, Crash(_) | Reboot(_) | Pause(_) | Cut(..) | Split)
+        use Gesture::{Crash, Cut, Partition, Pause, Reboot};
+        matches!(it.gesture, Crash(_) | Reboot(_) | Pause(_) | Cut(..) | Partition)
     });
     let undisturbed = watch(&mut driver)?;
     let mut silent = vec![];

@@ -143,7 +143,7 @@ fn button_of(gesture: Gesture) -> Option<Gesture> {
     match gesture {
         Gesture::Crash(node) | Gesture::Restart(node) => Some(Gesture::Crash(node)),
         Gesture::Pause(node) | Gesture::Resume(node) => Some(Gesture::Pause(node)),
-        Gesture::Request(..) | Gesture::TimeOut(_) | Gesture::Reboot(_) | Gesture::Split => Some(gesture),
+        Gesture::Request(..) | Gesture::TimeOut(_) | Gesture::Reboot(_) | Gesture::Partition => Some(gesture),
         _ => None,
     }
 }

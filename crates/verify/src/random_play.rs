@@ -57,7 +57,9 @@ fn random_input(driver: &Driver, rng: &mut Rng) -> Input {
         0 => node.map(|node| Touch::Tap(Target::Node(node))),
         1 => message.map(|id| Touch::Tap(Target::Message(id))),
         2 => message.map(|id| Touch::Use(OpenMove { gesture: Gesture::Drop(id), stop: 0 })),
-        3 => Some(Touch::Split(scene.nodes.iter().map(|node| node.id).filter(|_| below(2) == 0).collect())),
+        3 => {
+            Some(Touch::Partition(scene.nodes.iter().map(|node| node.id).filter(|_| below(2) == 0).collect()))
+        }
         4 if let Some(control) = control => return control,
         4 if driver.player.has_acted(&driver.timeline) => return AttemptInput::Undo.into(),
         4 => None,

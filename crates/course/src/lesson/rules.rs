@@ -71,7 +71,8 @@ pub enum FaultMove {
     /// Cut the link between two machines.
     Cut,
     /// Partition the network.
-    Split,
+    #[serde(alias = "split")]
+    Partition,
 }
 
 /// A request that a client makes when the learner taps its speech bubble or drags its knob.

@@ -29,7 +29,7 @@ impl FaultMove {
             FaultMove::Pause => trn!("{n} pause", "{n} pauses", count),
             FaultMove::Skew => trn!("{n} clock change", "{n} clock changes", count),
             FaultMove::Cut => trn!("{n} cut", "{n} cuts", count),
-            FaultMove::Split => trn!("{n} partition", "{n} partitions", count),
+            FaultMove::Partition => trn!("{n} partition", "{n} partitions", count),
         }
     }
 }
@@ -50,10 +50,10 @@ impl Rules {
         };
         match (self.left(fault, spent), fault) {
             (Some(0), _) => tr!("You have {faults} left", faults = fault.count(0)),
-            (Some(_), FaultMove::Split) => tr!("Leave at least one machine on each side").to_owned(),
+            (Some(_), FaultMove::Partition) => tr!("Leave at least one machine on each side").to_owned(),
             (Some(_), _) => tr!("That isn’t possible right now").to_owned(),
             (None, FaultMove::Drop) => tr!("No message can be lost in this step").to_owned(),
-            (None, FaultMove::Cut | FaultMove::Split) => {
+            (None, FaultMove::Cut | FaultMove::Partition) => {
                 tr!("The network can’t be cut in this step").to_owned()
             }
             (None, _) => tr!("That isn’t one of your moves in this step").to_owned(),
@@ -83,11 +83,11 @@ impl Rules {
             }
             Gesture::Cut(a, b) => tr!("Cut the wire between {a} and {b}", a = name(a), b = name(b)),
             Gesture::Reconnect(a, b) => tr!("Reconnect {a} and {b}", a = name(a), b = name(b)),
-            Gesture::Split => {
+            Gesture::Partition => {
                 let apart = scene
                     .nodes
                     .iter()
-                    .take(super::MAX_SPLIT_NODES)
+                    .take(super::MAX_PARTITION_NODES)
                     .enumerate()
                     .filter(|it| stop >> it.0 & 1 == 1);
                 tr!(

@@ -160,7 +160,7 @@ impl PlaygroundState {
             false => rules.actions(world, chosen),
         };
         cx.commands.extend(actions.into_iter().map(Command::Act));
-        if chosen.gesture == Gesture::Split && world.stage_view().links.iter().any(|link| link.cut) {
+        if chosen.gesture == Gesture::Partition && world.stage_view().links.iter().any(|link| link.cut) {
             cx.show(Feedback::SideEffect(tr!("This partition replaces the previous one")));
         }
     }

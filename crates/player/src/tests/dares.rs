@@ -46,7 +46,7 @@ fn near_miss_names_the_missing_condition_until_a_move_supplies_it() {
 #[test]
 fn star_holds_its_frame_and_its_explanation_yields_to_a_later_move() {
     let mut driver = open(LESSON);
-    driver.send(Touch::Split(vec![S1])).unwrap();
+    driver.send(Touch::Partition(vec![S1])).unwrap();
     assert!((0..200).any(|_| driver.tick(100.0).is_ok() && driver.has_met("both")));
     let cursor = driver.timeline.cursor();
     driver.wait(1);
@@ -54,7 +54,7 @@ fn star_holds_its_frame_and_its_explanation_yields_to_a_later_move() {
     driver.send(handle(Gesture::Heal)).unwrap();
     driver.wait(5);
     assert_eq!(dares(&driver).current(), 1);
-    driver.send(Touch::Split(vec![S1])).unwrap();
+    driver.send(Touch::Partition(vec![S1])).unwrap();
     assert_eq!(dares(&driver).current(), 0);
 }
 
@@ -103,7 +103,7 @@ fn waiting_playground_starts_with_the_first_move() {
 #[test]
 fn second_partition_says_that_it_replaces_the_first() {
     let mut driver = open(LESSON);
-    [S1, S2].into_iter().for_each(|node| driver.send(Touch::Split(vec![node])).unwrap());
+    [S1, S2].into_iter().for_each(|node| driver.send(Touch::Partition(vec![node])).unwrap());
     assert_eq!(driver.remarks, ["This partition replaces the previous one"]);
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, LazyLock};
 
-use faultline_course::moves::{OpenMove, only_split};
+use faultline_course::moves::{OpenMove, only_partition};
 use faultline_course::{Lesson, RepairOutcome, compile, plain_text};
 use faultline_model::NodeId;
 use faultline_scene::{Gesture, Target};
@@ -83,7 +83,7 @@ fn refused_move_says_why_and_changes_nothing() {
     driver.act(handle(Gesture::Reboot(S3)));
     assert!(!driver.gestures().contains(&Gesture::Reboot(S3)));
     let (digest, message) = (driver.timeline.digest(), driver.timeline.world().view().in_flight[0].msg_id);
-    for input in [handle(Gesture::Reboot(S3)), handle(Gesture::Drop(message)), Touch::Split(vec![S1])] {
+    for input in [handle(Gesture::Reboot(S3)), handle(Gesture::Drop(message)), Touch::Partition(vec![S1])] {
         driver.act(input);
     }
     assert_eq!(driver.timeline.digest(), digest);
@@ -266,8 +266,8 @@ fn attack_applies_to_the_message_that_a_repair_sends_instead() {
 
 #[test]
 fn split_needs_no_sides_if_there_is_only_one() {
-    let splits = [2, 4, 6].map(|stop| OpenMove { gesture: Gesture::Split, stop });
-    assert_eq!((only_split(&splits[..1]), only_split(&splits)), (Some(splits[0]), None));
+    let partitions = [2, 4, 6].map(|stop| OpenMove { gesture: Gesture::Partition, stop });
+    assert_eq!((only_partition(&partitions[..1]), only_partition(&partitions)), (Some(partitions[0]), None));
 }
 
 #[test]
@@ -275,7 +275,7 @@ fn playground_runs_by_itself_and_dares_count_in_any_order() {
     let mut driver = open(2);
     driver.wait(3);
     assert!(driver.is_playing && !driver.has_met("both"));
-    driver.send(Touch::Split(vec![S1])).unwrap();
+    driver.send(Touch::Partition(vec![S1])).unwrap();
     driver.wait(15);
     assert!(driver.is_playing && driver.has_met("both") && !driver.has_met("no-leader"));
     [S1, S2, S3].into_iter().for_each(|node| driver.send(handle(Gesture::Crash(node))).unwrap());
@@ -285,10 +285,10 @@ fn playground_runs_by_itself_and_dares_count_in_any_order() {
 #[test]
 fn split_can_be_made_with_taps_alone() {
     let (mut tapped, mut swiped) = (open(2), open(2));
-    for input in [handle(Gesture::Split), Touch::Tap(Target::Node(S1)), handle(Gesture::Split)] {
+    for input in [handle(Gesture::Partition), Touch::Tap(Target::Node(S1)), handle(Gesture::Partition)] {
         tapped.send(input).unwrap();
     }
-    swiped.send(Touch::Split(vec![S2, S3])).unwrap();
+    swiped.send(Touch::Partition(vec![S2, S3])).unwrap();
     assert_eq!(tapped.timeline.digest(), swiped.timeline.digest());
     assert!(tapped.gestures().contains(&Gesture::Heal));
 }
@@ -296,7 +296,7 @@ fn split_can_be_made_with_taps_alone() {
 #[test]
 fn refused_swipe_ends_the_picking_of_sides() {
     let mut driver = open(2);
-    for touch in [handle(Gesture::Split), Touch::Tap(Target::Node(S1)), Touch::Split(vec![])] {
+    for touch in [handle(Gesture::Partition), Touch::Tap(Target::Node(S1)), Touch::Partition(vec![])] {
         driver.send(touch).unwrap();
     }
     assert_eq!(driver.staging().overlay.tappable, []);
@@ -369,4 +369,9 @@ fn a_stalled_message_does_not_claim_to_arrive() {
     let stalled = view.in_flight.iter().find(|message| message.kind == "AppendEntries").unwrap();
     driver.act(Touch::Tap(Target::Message(stalled.msg_id)));
     assert_eq!(driver.remarks, ["This message is stuck in the network"]);
+}
+
+#[test]
+fn a_saved_partition_is_known_by_its_former_name() {
+    assert!(crate::moves::Move::is_named("partition S1 | S2 S3", "split S1 | S2 S3"));
 }

@@ -112,7 +112,7 @@ fn a_button_keeps_its_place_when_its_card_outgrows_the_layout() {
 #[test]
 fn a_tip_is_beside_its_subject_and_covers_nothing() {
     let (staging, mut scene) = cluster(3);
-    scene.handles.push(Handle::new(Gesture::Split));
+    scene.handles.push(Handle::new(Gesture::Partition));
     let tips = scene.tips();
     assert_eq!(tips[0].name, "partition");
     for screen in [phone(), desktop()] {

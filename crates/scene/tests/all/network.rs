@@ -81,7 +81,7 @@ fn pulses_take_no_room_and_need_no_legend() {
 #[test]
 fn a_partition_is_a_crack_with_a_heal_button() {
     let (staging, mut scene) = partitioned();
-    scene.handles = [Gesture::Split, Gesture::Heal].map(Handle::new).into();
+    scene.handles = [Gesture::Partition, Gesture::Heal].map(Handle::new).into();
     for screen in [phone(), desktop()] {
         let mut frame = staging.still(&scene, screen);
         assert_eq!(check(&frame), []);

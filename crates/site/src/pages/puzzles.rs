@@ -58,7 +58,7 @@ fn gestures(puzzle: &Lesson) -> Vec<&'static str> {
         FaultMove::Pause => msg!("Pause a machine"),
         FaultMove::Skew => msg!("Skew a clock"),
         FaultMove::Cut => msg!("Cut a wire"),
-        FaultMove::Split => msg!("Partition the network"),
+        FaultMove::Partition => msg!("Partition the network"),
     };
     let faults = rules.budget.iter().filter(|(_, limit)| *limit > 0).map(|(fault, _)| *fault);
     let mut names: Vec<_> =

@@ -122,13 +122,13 @@ fn task_check_reports_goals_that_need_no_thought() {
 
 #[test]
 fn attempts_at_a_task_are_played() {
-    let solution = "solution: |\n  split S1 | S2 S3\n  timeout S3\n";
+    let solution = "solution: |\n  partition S1 | S2 S3\n  timeout S3\n";
     for (from, to, expected) in [
-        (solution, "solution: split S1 | S2 S3\n", "does not reach the goal"),
+        (solution, "solution: partition S1 | S2 S3\n", "does not reach the goal"),
         (solution, "solution: timeout S3\n", "triggers the feedback of try 1"),
         (solution, "solution: crash S1\n", "`crash S1`, isn't available"),
-        ("split S1 S3 | S2", "split S1 | S2 S3", "reaches the goal"),
-        ("by: timeout S3", "by: split S1 | S2 S3", "triggers no feedback"),
+        ("partition S1 S3 | S2", "partition S1 | S2 S3", "reaches the goal"),
+        ("by: timeout S3", "by: partition S1 | S2 S3", "triggers no feedback"),
     ] {
         assert_fails(&edited_example(from, to), LessonCheck::GoalsCanBeReached, expected);
     }
