@@ -345,7 +345,7 @@ impl Task {
             LessonCheck::AnyPlayWorks => matches!(self, Task::RandomPlay(_)),
             LessonCheck::VerdictsMatchFrames => matches!(self, Task::ImpatientPlay(_)),
             LessonCheck::FirstMovesAreFair => matches!(self, Task::FirstMoves(_)),
-            LessonCheck::TextFits => matches!(self, Task::Step(_)),
+            LessonCheck::TextFits => matches!(self, Task::Step(_) | Task::Quiz(_)),
             LessonCheck::DaresAreIndependent => matches!(self, Task::Dares(_)),
             LessonCheck::AnswersMatchPictures => matches!(self, Task::Verdicts(_)),
             LessonCheck::MachinesKeepPlaces => matches!(self, Task::Places),
@@ -499,7 +499,8 @@ impl Checker {
                 rehearsals.push(Rehearsal { stills: vec![], ..rehearsal.unwrap_or_default() });
             }
             Some(Task::Quiz(question)) => {
-                staging::check_quiz_run(lesson, question, report);
+                let stills = staging::check_quiz_run(lesson, question, report);
+                text_fit::quiz::check_question(lesson, question, &stills, report);
                 assumptions::check_question(lesson, question, report);
             }
             Some(Task::Searches(step)) => interaction::check_step(lesson, step, report),

@@ -25,8 +25,8 @@ pub(super) fn check_frames(lesson: &Lesson, index: usize, rehearsal: &Rehearsal,
     }
 }
 
-/// Checks the frames of a quiz question's picture and run, and the run's length.
-pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Report) {
+/// Checks the frames of a quiz question's picture and run, and the run's length. Returns the run's stills.
+pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Report) -> Vec<Still> {
     let subject = format!("quiz question {}", question + 1);
     if let Some(staged) = lesson.with_quiz_picture(question) {
         let rehearsal =
@@ -35,10 +35,11 @@ pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Repo
         report.record(LessonCheck::FramesAreLegible, &format!("{subject}, picture"), result);
     }
     let rehearsal = match rehearse_quiz(lesson, question) {
-        None => return,
+        None => return vec![],
         Some(Ok(rehearsal)) => rehearsal,
         Some(Err(error)) => {
-            return report.record(LessonCheck::RunsAreWatchable, &subject, Err(error.to_string()));
+            report.record(LessonCheck::RunsAreWatchable, &subject, Err(error.to_string()));
+            return vec![];
         }
     };
     report.record(LessonCheck::FramesAreLegible, &subject, check_stills(&rehearsal.stills));
@@ -46,6 +47,22 @@ pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Repo
     let summary = format!("the run takes {:.1} s", duration_ms / 1_000.0);
     let result = if duration_ms <= MAX_QUIZ_RUN_MS { Ok(summary) } else { Err(summary + "; shorten it") };
     report.record(LessonCheck::RunsAreWatchable, &subject, result);
+    report.record(LessonCheck::RunsAreWatchable, &subject, check_opening(&rehearsal.stills));
+    rehearsal.stills
+}
+
+/// Checks that a quiz question's opening scene shows something, and leaves something for its run to show.
+fn check_opening(stills: &[Still]) -> Result<String, String> {
+    let [Still { scene: first, .. }, .., Still { scene: last, .. }] = stills else {
+        return Err("there is nothing to play".to_owned());
+    };
+    if first.nodes.is_empty() && first.figure.is_none() {
+        Err("the opening scene is empty; set it up in `before`".to_owned())
+    } else if (first.time, &first.nodes, &first.messages) == (last.time, &last.nodes, &last.messages) {
+        Err("the opening scene gives the outcome away; end `before` sooner".to_owned())
+    } else {
+        Ok("the run goes on from its opening scene".to_owned())
+    }
 }
 
 pub(super) fn check_stills(stills: &[Still]) -> Result<String, String> {

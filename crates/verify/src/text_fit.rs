@@ -2,6 +2,7 @@
 //!
 //! The sizes are in CSS pixels. They mirror `style/phone.css`, and `e2e/tests/phone.spec.ts` checks that the two agree.
 
+pub(super) mod quiz;
 mod typeset;
 
 use faultline_course::{Block, Choice, Dial, Goal, Inline, Lesson, Step, XAxis, plain_text};
@@ -158,14 +159,7 @@ impl Text<'_> {
             let proof = if has_proof { BOXED.line_height } else { 0.0 };
             return BOX_PADDING + OPTION.plain_height(&dial.values[value].label) + self.feedback() + proof;
         }
-        let options = || self.step.prediction.iter().flat_map(|prediction| &prediction.options);
-        let answer = |option: &Choice| BOX_PADDING + OPTION.height(&option.text);
-        let corrected =
-            |option: &Choice| answer(option) + BOXED.height(&labeled("Not quite.", &option.feedback));
-        stack([
-            tallest(options().filter(|it| !it.correct).map(corrected)),
-            stack(options().filter(|it| it.correct).map(answer)),
-        ])
+        tallest(self.step.prediction.iter().map(|prediction| correction(&prediction.options)))
     }
 
     fn feedback(&self) -> f64 {
@@ -198,6 +192,19 @@ fn prose(blocks: &[Block]) -> f64 {
         Block::Paragraph(line) => BODY.height(line),
         Block::List(lines) => lines.iter().map(|line| item.height(line)).sum(),
     }))
+}
+
+/// Returns the height of the longest wrong answer with its feedback, above the right answer.
+fn correction(options: &[Choice]) -> f64 {
+    let corrected = |option: &Choice| answer(option) + BOXED.height(&labeled("Not quite.", &option.feedback));
+    stack([
+        tallest(options.iter().filter(|it| !it.correct).map(corrected)),
+        stack(options.iter().filter(|it| it.correct).map(answer)),
+    ])
+}
+
+fn answer(option: &Choice) -> f64 {
+    BOX_PADDING + OPTION.height(&option.text)
 }
 
 /// Returns the height of a list of options, which has two columns if it's long.

@@ -24,6 +24,14 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
     // The index of the question on screen, or `count` for the score.
     let current = RwSignal::new(first.unwrap_or(count));
     crate::platform::visit::keep("question", current);
+    let is_answered = move || is_correct(current.get()).is_some();
+    // A phone shows one card at a time, as it does in a step; see `style/phone.css`.
+    let is_rereading = RwSignal::new(false);
+    let card = move || match is_answered() && !is_rereading.get() {
+        _ if current.get() == count => None,
+        true => Some(("result", "intro answer")),
+        false => Some(("choices", "intro question options")),
+    };
     let has_run = move || player.lesson().quiz.get(current.get()).and_then(Question::proof).is_some();
     effect(move |_| {
         player.send(if has_run() {
@@ -31,6 +39,7 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
         } else {
             QuestionInput::ShowOwnRun
         });
+        is_rereading.set(false);
         begin_reading();
     });
     let marks = (0..count).map(|index| {
@@ -53,11 +62,14 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
         _ => figures.of_lesson(),
     };
     let body = move || match lesson.quiz.get(current.get()) {
-        Some(question) => ask(player, current, question),
+        Some(question) => ask(player, current, question, is_rereading),
         None => untrack(|| score(player, current)),
     };
     view! {
-        <div class="quiz" class:has-run=has_run class:answered=move || is_correct(current.get()).is_some()>
+        <div
+            class="quiz" class:has-run=has_run class:answered=is_answered data-chapter=player.lesson().chapter
+            data-card=move || card().map(|(name, _)| name) data-parts=move || card().map(|(_, parts)| parts)
+        >
             <div class="quiz-text">
                 <div class="quiz-head">
                     <button type="button" class="btn quiet" on:click=move |_| close(player)>{Icon::Back.view()}{tr!("Summary")}</button>
@@ -78,26 +90,29 @@ fn close(player: LessonPlayer) {
     begin_reading();
 }
 
-/// Renders the current question and, once it's answered, the result. A phone shows one of the two at a time.
-fn ask(player: LessonPlayer, current: RwSignal<usize>, question: &Question) -> View {
+/// Renders the current question and, once it's answered, the result.
+fn ask(
+    player: LessonPlayer,
+    current: RwSignal<usize>,
+    question: &Question,
+    is_rereading: RwSignal<bool>,
+) -> View {
     let index = current.get_untracked();
     let chosen = Memo::new(move |_| {
         player.with(|runner| runner.quiz_answer(index)).map(|answer| answer.option as usize)
     });
-    let shows_result = RwSignal::new(chosen.get_untracked().is_some());
     let choose = Callback::new(move |option| {
         player.send(QuestionInput::AnswerQuiz { question: index, option });
-        shows_result.set(true);
         request_animation_frame(|| _ = focus_on("#go"));
     });
     let is_last = index + 1 == player.lesson().quiz.len();
     view! {
-        <div class="quiz-body" class:result=shows_result>
+        <div class="quiz-body">
             <Choices id="quiz-question" question=question.question.clone() options=question.options.clone() chosen choose/>
         </div>
-        <div class="quiz-foot" hidden=move || chosen.get().is_none()>
-            <button type="button" class="btn quiet quiz-flip" on:click=move |_| shows_result.update(|it| *it = !*it)>
-                {move || if shows_result.get() { tr!("See question") } else { tr!("See result") }}
+        <div class="lesson-foot" hidden=move || chosen.get().is_none()>
+            <button type="button" class="turn" on:click=move |_| is_rereading.update(|it| *it = !*it)>
+                {move || if is_rereading.get() { tr!("See result") } else { tr!("See question") }}
             </button>
             <button type="button" id="go" class="go" on:click=move |_| current.set(index + 1)>
                 {if is_last { tr!("See your score") } else { tr!("Next question") }}
@@ -130,6 +145,6 @@ fn score(player: LessonPlayer, current: RwSignal<usize>) -> View {
             <button type="button" class="btn" on:click=retry>{tr!("Try again")}</button>
             <button type="button" class="btn" on:click=move |_| current.set(0)>{tr!("Review your answers")}</button>
         </div>
-        <div class="quiz-foot">{main_button}</div>
+        <div class="lesson-foot">{main_button}</div>
     }
 }

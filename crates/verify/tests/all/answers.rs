@@ -89,3 +89,21 @@ fn a_question_must_state_a_repair_that_would_change_its_answer() {
     unstated.quiz[1].question = vec![Inline::Text("For how long do Rome’s writes lose?".to_owned())];
     assert!(report(unstated).failures().any(|it| it.detail.contains("doesn't state `timestamp-source`")));
 }
+
+#[test]
+fn a_question_must_fit_a_phone_and_keep_its_outcome_back() {
+    let mut lesson = load("last-writer-wins");
+    let question = &mut lesson.quiz[0];
+    question.question = vec![Inline::Text("word ".repeat(100))];
+    question.before = format!("{}\n{}", question.before, question.proof().unwrap().script);
+    for belief in question.options.iter_mut().filter_map(|option| option.belief.as_mut()) {
+        "expect quiet".clone_into(&mut belief.script);
+    }
+    let report = check(lesson);
+    for expected in [LessonCheck::TextFits, LessonCheck::RunsAreWatchable] {
+        assert!(
+            report.failures().any(|it| it.check == expected && it.subject == "quiz question 1"),
+            "{report}"
+        );
+    }
+}
