@@ -8,7 +8,7 @@ use super::card::Choices;
 use super::player::LessonPlayer;
 use super::prose::blocks;
 use crate::platform::progress::ProgressStore;
-use crate::ui::widgets::focus_on;
+use crate::ui::widgets::{focus_on, reveal};
 use crate::ui::*;
 
 #[derive(Clone)]
@@ -100,7 +100,10 @@ pub fn review_card(store: ProgressStore, review: Review, host: ReviewHost) -> Vi
                 Ok(None) => close(),
                 Err(reason) => state.set(State::Failed(reason)),
             }
-            request_animation_frame(|| _ = focus_on(".again .answer"));
+            request_animation_frame(|| {
+                reveal(".again");
+                focus_on(".again .answer");
+            });
         });
     };
     let answer = move |option: usize, correct: bool| {
