@@ -143,7 +143,7 @@ pub enum FailureMode {
     Duplicate,
     /// Messages are lost.
     Drop,
-    /// The network splits in two, and later heals.
+    /// The network is partitioned in two, and later heals.
     Partition,
     /// Nodes crash, and later restart with their disks.
     Crash,

@@ -107,7 +107,7 @@ fn describe_event(cast: &Cast, epoch_name: &str, event: &Event, action: Option<&
         (EventKind::Cut, _) => tr!("The link {link} is cut"),
         (EventKind::Healed, _) => tr!("The link {link} is healed"),
         (EventKind::Partitioned, Some(Action::Partition(groups))) => describe_partition(cast, groups),
-        (EventKind::Partitioned, _) => tr!("The network splits").to_owned(),
+        (EventKind::Partitioned, _) => tr!("The network is partitioned").to_owned(),
         (EventKind::HealedAll, _) => tr!("All links are healed").to_owned(),
         (EventKind::LinkSet, _) => tr!("The link {link} is reconfigured"),
         (EventKind::Crashed, _) => tr!("{node} crashes, losing its memory but keeping its disk"),
@@ -173,7 +173,7 @@ fn describe_partition(cast: &Cast, groups: &[Vec<NodeId>]) -> String {
     };
     let mut groups: Vec<String> = groups.iter().map(format_group).collect();
     let last = groups.pop().unwrap_or_default();
-    tr!("The network splits into {groups} and {last}", groups = groups.join(", "))
+    tr!("The network is partitioned into {groups} and {last}", groups = groups.join(", "))
 }
 
 /// Describes an action that changes a link, clock, disk or speed setting. Returns `None` for any other.
@@ -257,7 +257,7 @@ mod tests {
     #[test]
     fn partition_lists_every_group() {
         let action = Action::Partition((0..3).map(|node| vec![NodeId(node)]).collect());
-        assert_eq!(describe(EventKind::Partitioned, &action), "The network splits into {S1}, {S2} and {S3}");
+        assert_eq!(describe(EventKind::Partitioned, &action), "The network is partitioned into {S1}, {S2} and {S3}");
     }
 }
 
