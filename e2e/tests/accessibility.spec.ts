@@ -17,6 +17,7 @@ for (const [slug, tag] of Object.entries(lessons)) {
     for (let { phase } = await player.status(); phase !== 'end'; { phase } = await player.status()) {
       await expectAccessible(page, `step ${(await player.status()).step}`);
       if (phase === 'ask' && (await player.lesson.locator('.answer').count()) > 0) {
+        await player.leaveIntro();
         await player.lesson.locator('.answer').first().click();
         await player.skipToOutcome();
         await expectAccessible(page, `step ${(await player.status()).step}, outcome`);

@@ -30,7 +30,7 @@ test('the workbench has all contract names', { tag: '@core' }, async ({ page, pl
   await expect(player.liveRegion).toHaveCount(1);
 });
 
-test('a lesson has its contract names and at most eight controls besides the answers', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
+test('a lesson has its contract names and at most eight controls besides the answers', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player, isMobile }) => {
   await player.openLesson('message-loss');
   await expect(player.stage).toBeVisible();
   await expect(player.lesson.getByRole('heading', { level: 1 })).toBeVisible();
@@ -46,6 +46,8 @@ test('a lesson has its contract names and at most eight controls besides the ans
 
   await player.answerCorrectly((await player.fetchLesson('message-loss')).steps[0]);
   await expect(player.outcome).toBeVisible();
+  // A phone unfolds the playback controls when the learner pauses.
+  if (isMobile) for (const button of ['Play', 'Pause'] as const) await player.press(button);
   for (const name of ['Replay', 'Play', 'One event back', 'One event forward']) await expect(page.getByRole('button', { name, exact: true })).toBeVisible();
   await expect(player.timeline).toBeVisible();
 

@@ -46,6 +46,8 @@ test('a task is won with taps, and the attack replays against each repair', { ta
     ['Never retry', 'That stops your attack, but breaks something else.'],
     ['Number each payment, and skip repeats', 'A retry has the same number'],
   ]) {
+    await player.leaveIntro();
+    if (await player.lessonButton('Choices').isVisible()) await player.lessonButton('Choices').click();
     await player.option(repair).click();
     await expect(async () => {
       await player.finishRun();

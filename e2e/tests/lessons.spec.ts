@@ -85,6 +85,7 @@ test('a failed choice stays beside the one that works', { tag: ['@core', '@deskt
   const [failing, fix] = [says![0].label, options.find((label) => says!.every((feedback) => feedback.label !== label))!];
   const previous = player.stage.locator('.previous');
   await player.openLesson('last-writer-wins', `?step=${index + 1}`);
+  await player.leaveIntro();
   await player.option(failing).click();
   await player.finishRun();
   await expect(player.option(failing)).toHaveAccessibleName(`${failing}, wrong`);

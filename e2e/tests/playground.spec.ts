@@ -9,6 +9,7 @@ test('a sandbox opens as a running playground', { tag: ['@core', '@desktop', '@p
   await page.goto('sandbox/raft/');
   await player.ready();
   await expect(button(page, 'Details')).toHaveAttribute('aria-pressed', 'false');
+  await player.leaveIntro();
   await expect(dares(page)).toHaveCount(3);
   const { event } = await player.view();
   await expect.poll(async () => (await player.view()).event).toBeGreaterThan(event);

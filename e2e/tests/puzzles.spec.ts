@@ -26,6 +26,7 @@ test('a win at par earns three stars on the map, and can be shared', { tag: ['@c
   await expect(stars(page, '.puzzle-win')).toHaveAccessibleName('3 of 3 stars');
 
   await player.primaryButton.press('Enter');
+  await player.leaveIntro();
   await player.option('Number each payment, and skip repeats').press('Enter');
   await player.finishRun();
   await expect(player.lesson.getByText('Fixed.')).toBeAttached();
