@@ -78,7 +78,11 @@ fn try_input(driver: &mut Driver, input: Input, pause_ms: f64) -> Result<(), Str
         return Err("expected either an effect or a note".to_owned());
     }
     driver.execute(commands).map_err(|error| error.to_string())?;
-    if driver.player.playground().is_some() {
+    if let Some(playground) = driver.player.playground() {
+        // No time passes on a page that is still waiting for the first move.
+        if playground.is_waiting() {
+            return Ok(());
+        }
         return (0..pause_ms as u32 / 100)
             .try_for_each(|_| driver.tick(100.0))
             .map_err(|error| error.to_string());
