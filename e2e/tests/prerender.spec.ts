@@ -21,12 +21,14 @@ async function openWithoutApp(page: Page, slug: string) {
 /** Returns how far the answers and nodes move, in pixels, when the app replaces the prerendered page. */
 function measureLayoutShift(page: Page) {
   return page.evaluate(async () => {
+    // On a phone, the answer turns to the card of its result.
+    const answers = innerWidth < 700 ? '' : '.answer,';
     for (let before: DOMPoint[] = []; ; ) {
       // At the start of a frame, the layout still matches what was last painted.
       await new Promise(requestAnimationFrame);
       const prerendered = document.getElementById('first');
       // The prerendered picture stays on top of the live one while it fades out.
-      const elements = [...(prerendered ?? document).querySelectorAll(`.answer, ${prerendered ? '' : '.animating'} .node`)];
+      const elements = [...(prerendered ?? document).querySelectorAll(`${answers} ${prerendered ? '' : '.animating'} .node`)];
       const now = elements.flatMap((element) => {
         const { x, y, width } = element.getBoundingClientRect();
         return width > 0 ? [new DOMPoint(x, y)] : [];
