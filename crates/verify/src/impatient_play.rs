@@ -37,14 +37,8 @@ pub fn play_impatiently(lesson: &Arc<Lesson>, step: usize, plays: u32) -> Result
         let followed =
             if number == 0 { solution.len() } else { rng.between(0, solution.len() as u64) as usize };
         let driver = Driver::attempting(lesson, step, "")?;
-        let mut play = Play {
-            driver,
-            adviser: &mut adviser,
-            rng,
-            announced: Announcements::default(),
-            last_move_end: None,
-            early: None,
-        };
+        let mut play =
+            Play { driver, adviser: &mut adviser, rng, announced: Announcements::default(), early: None };
         if let Err(error) = play.run(&solution[..followed]) {
             return Err(
                 format!("play {number}, after [{}]: {error}", play.driver.moves_made().join("; ")).into()
@@ -69,8 +63,6 @@ struct Play<'a> {
     rng: Rng,
     /// The announcements as of the last frame.
     announced: Announcements,
-    /// The position at which the move before the last tap ended.
-    last_move_end: Option<u32>,
     /// The handles in the last frame, if a move was playing out in it.
     early: Option<Vec<Handle>>,
 }
@@ -78,6 +70,11 @@ struct Play<'a> {
 impl Play<'_> {
     fn task(&self) -> Result<&TaskState> {
         Ok(self.driver.player.task().ok_or("the attempt has left the stage")?)
+    }
+
+    /// Returns the position at which the last move ends.
+    fn move_end(&self) -> Option<u32> {
+        self.driver.player.run()?.end
     }
 
     fn run(&mut self, opening: &[&str]) -> Result {
@@ -104,11 +101,12 @@ impl Play<'_> {
     /// Uses a move's handle, which has to make that move, skip to a win, or get a remark.
     fn tap(&mut self, aimed: &Move) -> Result {
         let (made, remarks) = (self.driver.moves_made().len(), self.driver.remarks.len());
-        self.last_move_end = self.driver.player.run().and_then(|run| run.end);
+        let end = self.move_end();
         self.driver.send(Touch::Use(aimed.open))?;
-        self.check_announcements()?;
+        self.check_announcements(end)?;
         // The page reports the end of the move that the tap has skipped.
         self.driver.send(Input::Seek)?;
+        self.check_announcements(end)?;
         self.early = None;
         match self.driver.moves_made().get(made) {
             Some(key) if *key == aimed.key => Ok(()),
@@ -128,7 +126,7 @@ impl Play<'_> {
         {
             self.driver.send(Input::Advise(inquiry, advice))?;
         }
-        self.check_announcements()?;
+        self.check_announcements(self.move_end())?;
         let scene = self.driver.scene();
         if let Some(handle) = scene.handles.iter().find(|handle| !agrees(handle.gesture, &scene)) {
             return Err(format!("the handle {:?} contradicts the picture", handle.gesture).into());
@@ -141,8 +139,8 @@ impl Play<'_> {
         Ok(())
     }
 
-    /// Checks that anything new is announced on the last frame of a move, and a win on a frame that shows it.
-    fn check_announcements(&mut self) -> Result {
+    /// Checks that nothing new is announced before position `move_end`, and a win only on a frame that shows it.
+    fn check_announcements(&mut self, move_end: Option<u32>) -> Result {
         let Driver { player, timeline, conclusions, .. } = &self.driver;
         let (runner, run) = (player.runner(), player.run().ok_or("there is no run")?);
         let announced = Announcements {
@@ -151,11 +149,7 @@ impl Play<'_> {
             stars: runner.progress().stars,
             is_won: self.task()?.is_won(),
         };
-        // A tap may end one move and start the next, which then has yet to leave that frame.
-        if announced != self.announced
-            && !run.is_at_end(timeline)
-            && Some(timeline.cursor()) != self.last_move_end
-        {
+        if announced != self.announced && Some(timeline.cursor()) < move_end {
             return Err("a verdict or a star comes before the move has been drawn".into());
         }
         let has_won = announced.is_won && !self.announced.is_won || announced.stars > self.announced.stars;
