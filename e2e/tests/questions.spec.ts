@@ -128,6 +128,7 @@ test('the last step leads through the rule to a quiz with pictures', { tag: ['@d
     for (const { text } of options) await expectInSight(player.option(plainText(text)));
     await expectInSight(pictures[index]);
     await player.option(plainText(options.find((option) => !option.right)!.text)).click();
+    await expectInSight(player.lesson.getByRole('button', { name: /, yours, wrong$/ }));
     await expectInSight(player.lesson.locator('.lesson-said'));
     await expectInSight(player.lesson.getByRole('button', { name: /, right$/ }));
   }
