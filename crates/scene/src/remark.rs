@@ -4,7 +4,7 @@ use crate::annotations::bubble_size;
 use crate::buttons::nearest_free;
 use crate::geometry::{Point, Rect, point, rect};
 use crate::messages::STALLED_CLASS;
-use crate::{Frame, Item, Key};
+use crate::{Frame, Item, Key, Mark};
 
 /// The widths at which a remark's text may wrap, from best to worst.
 const WIDTHS: [f64; 3] = [330.0, 210.0, 140.0];
@@ -76,5 +76,9 @@ fn add_obstacles(item: &Item, obstacles: &mut Vec<Rect>) {
         obstacles.extend(item.ink());
     } else if is_obstacle {
         obstacles.push(item.bounds.inflated(3.0));
+    } else if item.key == Key::Figure {
+        // A ring has free ground in and around it, between its labels.
+        let labels = item.marks.iter().filter_map(Mark::text);
+        obstacles.extend(labels.map(|(.., bounds)| bounds.shifted(item.at).inflated(6.0)));
     }
 }

@@ -7,12 +7,12 @@ use faultline_i18n::tr;
 use crate::annotations::draw_bubble;
 use crate::buttons::find;
 use crate::geometry::{Point, Rect, point, rect};
-use crate::mark::{Align, Pen};
+use crate::mark::{Align, Pen, Shape};
 use crate::{Font, Frame, Gesture, Handle, Item, Key, Scene};
 
 /// The type sizes and the widths at which a tip's text may wrap, from best to worst.
 const FORMATS: [(f64, f64); 6] =
-    [(16.0, 230.0), (16.0, 150.0), (14.0, 340.0), (14.0, 180.0), (14.0, 120.0), (14.0, 80.0)];
+    [(16.0, 260.0), (16.0, 150.0), (14.0, 340.0), (14.0, 180.0), (14.0, 120.0), (14.0, 80.0)];
 const PADDING: Point = point(10.0, 6.0);
 /// The distance between a tip and its subject, which the tail spans.
 const GAP: f64 = 9.0;
@@ -40,11 +40,11 @@ impl Scene {
             tips.extend(subjects.map(|subject| Tip { name: "partition", text, subject }));
         }
         tips.extend(self.handles.iter().filter_map(|handle| self.tip_for(handle.gesture)));
-        // A handle may be too deep in its card or figure for a tip to get near it.
+        // A knob may be too deep in its card or figure for a tip to get near it.
         for tip in tips.clone() {
             let owner = match tip.subject {
                 Key::Handle(Gesture::Slide(..)) => Key::Figure,
-                Key::Handle(Gesture::Skew(node) | Gesture::TimeOut(node)) => Key::Node(node),
+                Key::Handle(Gesture::Skew(node)) => Key::Node(node),
                 _ => continue,
             };
             tips.push(Tip { subject: owner, ..tip });
@@ -90,20 +90,32 @@ impl Frame {
         let subject = self.items.iter().chain(&self.waiting).find(|item| item.key == tip.subject)?;
         let (anchor, obstacles) = (subject.extent(), self.occupied());
         let area = rect(0.0, 0.0, self.width, self.height).inflated(-2.0);
-        let is_free = |slot: &Rect| area.contains(*slot) && !obstacles.iter().any(|it| it.overlaps(*slot));
-        let (font, bounds) = FORMATS.into_iter().find_map(|(size, width)| {
-            let font = Font::bold(size);
-            let lines = font.wrap(tip.text, width);
-            let size =
-                point(font.widest(&lines), lines.len() as f64 * font.line_height()).moved(PADDING, 2.0);
-            Some((font, slots_beside(anchor, size).into_iter().find(is_free)?))
-        })?;
+        // A tip covers a wire, and so the messages on it, only if it has to.
+        let mut with_wires = obstacles.clone();
+        for mark in self.items.iter().filter(|it| matches!(it.key, Key::Wire(..))).flat_map(|it| &it.marks) {
+            if let Shape::Polyline(points) = &mark.shape {
+                with_wires.extend(points.iter().map(|&at| Rect::around(at, 3.0 * GAP, 3.0 * GAP)));
+            }
+        }
+        let (font, bounds) =
+            [with_wires, obstacles].iter().find_map(|it| find_room(tip.text, anchor, area, it))?;
         let mut pen = Pen::default();
         draw_bubble(&mut pen, bounds, anchor);
         let text = Rect::around(bounds.center(), bounds.width - 2.0 * PADDING.x + 1.0, bounds.height);
         pen.paragraph("inverse", text, Align::Center, font, tip.text);
         Some(Item::fixed(Key::Tip, "tip", bounds, pen, tip.text.to_owned()))
     }
+}
+
+/// Returns the font and the bounds of the best bubble beside `anchor` that is inside `area` and clear of `obstacles`.
+fn find_room(text: &str, anchor: Rect, area: Rect, obstacles: &[Rect]) -> Option<(Font, Rect)> {
+    let is_free = |slot: &Rect| area.contains(*slot) && !obstacles.iter().any(|it| it.overlaps(*slot));
+    FORMATS.into_iter().find_map(|(size, width)| {
+        let font = Font::bold(size);
+        let lines = font.wrap(text, width);
+        let size = point(font.widest(&lines), lines.len() as f64 * font.line_height()).moved(PADDING, 2.0);
+        Some((font, slots_beside(anchor, size).into_iter().find(is_free)?))
+    })
 }
 
 /// Returns the positions from which a bubble's tail points at the middle of `anchor`, from best to worst.
