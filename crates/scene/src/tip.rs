@@ -63,7 +63,7 @@ impl Scene {
                 ("drop", tr!("Tap to deliver it, or ✕ to drop it"), Key::Message(id))
             }
             Gesture::Deliver(id) => ("deliver", tr!("This message waits until you tap it"), Key::Message(id)),
-            Gesture::TimeOut(_) => ("timeout", tr!("A timer runs out when you tap it"), handle),
+            Gesture::TimeOut(_) => ("timeout", tr!("Tap a timer to run it out"), handle),
             Gesture::Skew(_) if !self.handles.iter().any(is_turned) => {
                 ("skew", tr!("Drag the hand to set the clock"), handle)
             }

@@ -12,6 +12,7 @@
 //!   - { fault: crash, at-most: 1 }                        # a script verb, or any
 //!   - in-flight: { from: S1, to: S3, kind: RequestVote }
 //!   - tuned: { knob: acks, to: all }
+//!   - cut: [S1, S2]
 //!   - { quiet: true }
 //!   - { before: 2s }                                      # or after
 //!   - then: [ { role: leader }, { role: leader, count: 0 } ]
@@ -87,6 +88,8 @@ pub enum Predicate {
         /// The value, as the intervention wrote it.
         value: String,
     },
+    /// A link that has all of these nodes among its ends is cut, in either direction.
+    Cut(Vec<String>),
     /// A matching message is in flight.
     InFlight {
         /// The sender, or `None` for any.
@@ -214,6 +217,7 @@ impl Predicate {
                 Err(PredicateError::UnknownObservable { name: prefix + path, known: names.join(", ") })
             }
             Predicate::Field { node: name, .. } => check_node(name),
+            Predicate::Cut(ends) => ends.iter().try_for_each(check_node),
             Predicate::Increases(name) => {
                 let names: Vec<String> = world.observables().into_iter().map(|it| it.name).collect();
                 if names.contains(name) {

@@ -334,9 +334,14 @@ impl<'l> Transcriber<'l> {
         labels.into_iter().for_each(|label| self.add_text(LineKind::Button, label));
         goal.hints.iter().for_each(|hint| self.add_inlines(LineKind::Hint, hint));
         for (position, mistake) in goal.mistakes.iter().enumerate() {
+            let before_ms = self.elapsed_ms;
             self.elapsed_ms += DECISION_MS;
             self.add_run("An attempt", Path::Mistake(index, position));
             self.add_inlines(LineKind::MistakeFeedback, &mistake.feedback);
+            // Nobody makes every mistake, so only the first counts toward the duration.
+            if position > 0 {
+                self.elapsed_ms = before_ms;
+            }
         }
         self.elapsed_ms += DECISION_MS;
         self.add_run("The solution", Path::Solution(index));

@@ -113,6 +113,7 @@ impl BlockContext<'_> {
                     refer(Name::Node(node.clone()))
                 }
                 Predicate::Field { node, path, .. } => self.refer_to_field(node, path),
+                Predicate::Cut(ends) => ends.iter().cloned().map(Name::Node).for_each(refer),
                 Predicate::Increases(name) => refer(Name::Field(name.clone())),
                 Predicate::InFlight { from, to, .. } => {
                     from.iter().chain(to).cloned().map(Name::Node).for_each(refer)

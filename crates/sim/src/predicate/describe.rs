@@ -38,6 +38,8 @@ impl Predicate {
                 describe_in_flight(cast, from.as_deref(), to.as_deref(), kind.as_deref())
             }
             Predicate::Tuned { knob, value } => format!("the knob {knob} has been tuned to {value}"),
+            Predicate::Cut(ends) if ends.is_empty() => "a link is cut".to_owned(),
+            Predicate::Cut(ends) => format!("a link of {} is cut", ends.join(" and ")),
             Predicate::Becomes(part) => format!("it becomes true that {}", part.nested_clause(cast)),
             Predicate::Increases(name) => format!("the count {name} increases"),
             Predicate::Quiet => "nothing is in flight or pending".to_owned(),

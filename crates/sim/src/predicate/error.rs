@@ -4,7 +4,7 @@ use super::Predicate;
 use crate::VERBS;
 
 /// The keys that select the kind of a predicate.
-pub(super) const KIND_KEYS: [&str; 18] = [
+pub(super) const KIND_KEYS: [&str; 19] = [
     "role",
     "field",
     "observe",
@@ -23,6 +23,7 @@ pub(super) const KIND_KEYS: [&str; 18] = [
     "becomes",
     "increases",
     "tuned",
+    "cut",
 ];
 
 /// An invalid predicate.

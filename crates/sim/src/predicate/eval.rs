@@ -317,6 +317,10 @@ impl Predicate {
                 moment.matching_messages(from.as_deref(), to.as_deref(), kind.as_deref()).next().is_some()
             }
             Predicate::Tuned { knob, value } => moment.counts.tuned(knob) == Some(value),
+            Predicate::Cut(ends) => moment.view().links.iter().filter(|link| link.cut).any(|link| {
+                let mut nodes = ends.iter().map(|name| moment.world.cast().find(name));
+                nodes.all(|node| node == Some(link.from.node) || node == Some(link.to.node))
+            }),
             Predicate::Quiet => moment.pending_counts() == (0, 0, 0),
             Predicate::Before(time) => moment.world.now() < *time,
             Predicate::After(time) => moment.world.now() >= *time,

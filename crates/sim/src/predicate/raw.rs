@@ -70,6 +70,9 @@ pub(super) struct RawPredicate {
     /// Requires a knob to have been tuned to a value during the run, and not changed since.
     #[serde(skip_serializing_if = "Option::is_none")]
     tuned: Option<RawTuned>,
+    /// Requires a cut link that has these nodes among its ends: two, one, or none for any link.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cut: Option<Vec<String>>,
     /// The exact count.
     #[serde(skip_serializing_if = "Option::is_none")]
     count: Option<u32>,
@@ -206,6 +209,7 @@ impl RawPredicate {
             self.becomes.is_some(),
             self.increases.is_some(),
             self.tuned.is_some(),
+            self.cut.is_some(),
         ];
         KIND_KEYS
             .into_iter()
@@ -273,6 +277,7 @@ impl RawPredicate {
             .or_else(|| self.not.take().map(Predicate::Not))
             .or_else(|| self.becomes.take().map(Predicate::Becomes))
             .or_else(|| self.increases.take().map(Predicate::Increases))
+            .or_else(|| self.cut.take().map(Predicate::Cut))
             .or_else(|| {
                 self.tuned.take().map(|it| Predicate::Tuned { knob: it.knob, value: it.to.into_text() })
             })

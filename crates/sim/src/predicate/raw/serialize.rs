@@ -34,6 +34,7 @@ impl From<Predicate> for RawPredicate {
             Predicate::Any(parts) => raw.any = Some(parts),
             Predicate::Not(part) => raw.not = Some(part),
             Predicate::Then(parts) => raw.then = Some(parts),
+            Predicate::Cut(ends) => raw.cut = Some(ends),
             Predicate::Becomes(part) => raw.becomes = Some(part),
             Predicate::Increases(name) => raw.increases = Some(name),
             Predicate::Tuned { knob, value } => raw.tuned = Some(RawTuned { knob, to: Scalar::Text(value) }),
