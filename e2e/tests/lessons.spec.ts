@@ -77,7 +77,7 @@ test('the outcome banner counts up, and is announced only once it is final', asy
   await player.expectTone('neutral');
 });
 
-test('a failed choice stays beside the one that works', { tag: ['@core', '@desktop', '@phone'] }, async ({ player }) => {
+test('a failed choice stays beside the one that works', { tag: ['@core', '@desktop', '@phone'] }, async ({ player, isMobile }) => {
   const { steps } = await player.fetchLesson('last-writer-wins');
   const index = steps.findIndex((step) => step.dial?.buttons && !step.dial.repairs);
   const { values, says } = steps[index].dial!;
@@ -100,8 +100,12 @@ test('a failed choice stays beside the one that works', { tag: ['@core', '@deskt
   await expect(player.option(fix)).toHaveAccessibleName(`${fix}, right`);
   await player.expectTone('warn');
   await expect(player.outcome).toContainText('Both keep');
-  await expect(previous.filter({ hasText: 'Earlier try' })).toBeInViewport();
-  await expect(previous.filter({ hasText: /^Oslo has/ })).toBeInViewport();
+  if (isMobile) {
+    await expect(previous, 'making room for it would move the machines').toHaveCount(0);
+  } else {
+    await expect(previous.filter({ hasText: 'Earlier try' })).toBeInViewport();
+    await expect(previous.filter({ hasText: /^Oslo has/ })).toBeInViewport();
+  }
   await expect(player.node('Oslo'), 'only the current run is interactive').toHaveCount(1);
   await player.primaryButton.click();
   await expect(previous).toHaveCount(0);

@@ -132,7 +132,8 @@ for (const [slug, numbers] of [['quorums', [1, 2, 4, 5, 7]], ['queueing', [3, 7]
             room: pane.clientHeight - pane.querySelector('.lesson-foot')!.clientHeight,
           }));
           const [, computedHeight, computedRoom] = report.match(`the ${card} card takes (\\d+) of (\\d+) px`)!.map(Number);
-          expect(room, card).toBe(computedRoom);
+          // The check assumes the step's tallest stage, which may have taken half or all of its spare 56 px.
+          expect([0, 28, 56], card).toContain(room - computedRoom);
           expect(height, card).toBeLessThanOrEqual(computedHeight);
           expect(height, card).toBeGreaterThanOrEqual(computedHeight - slack);
         }).toPass({ timeout: 5_000 });

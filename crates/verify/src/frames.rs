@@ -5,7 +5,7 @@ use std::fmt;
 use faultline_course::Lesson;
 use faultline_player::rehearsal::Still;
 use faultline_scene::{
-    Frame, Layout, Requirements, Screen, WINDOWS, Window, check, frame, plan, plan_comparison,
+    Frame, Layout, Planner, Requirements, Screen, WINDOWS, Window, check, frame, plan, plan_comparison,
 };
 use serde::{Serialize, Serializer};
 
@@ -17,7 +17,7 @@ pub fn is_staged(lesson: &Lesson, step: usize) -> bool {
     lesson.steps.get(step).is_some_and(|step| step.order.is_none())
 }
 
-/// Draws the stills of one step. Like the page, it plans again only when the requirements change.
+/// Draws the stills of one step, each with a layout that owes nothing to the earlier ones.
 pub fn draw(stills: &[Still], window: Window) -> Vec<Frame> {
     let mut planned: Option<(Requirements, Vec<Layout>)> = None;
     let draw_still = |Still { staging, scene, has_lower_pane, .. }: &Still| {
@@ -42,6 +42,19 @@ pub fn draw(stills: &[Still], window: Window) -> Vec<Frame> {
         current
     };
     stills.iter().map(draw_still).collect()
+}
+
+/// Lays out the stills of one step for a learner who sees them all in turn, after whatever `planner` has laid out.
+pub(crate) fn plan_in_turn(stills: &[Still], window: Window, planner: &mut Planner) -> Vec<Layout> {
+    let (mut reserved, mut needs, mut layouts) = (None, Requirements::default(), vec![]);
+    for Still { staging, scene, has_lower_pane, .. } in stills {
+        if reserved.replace(&staging.requirements) != Some(&staging.requirements) {
+            needs.clone_from(&staging.requirements);
+        }
+        needs.include(scene);
+        layouts.push(planner.plan(&needs, &staging.arrangement, Screen::lesson(window, *has_lower_pane)));
+    }
+    layouts
 }
 
 /// One defect, with every place in a step where it occurs.

@@ -39,6 +39,7 @@ use std::sync::Arc;
 
 use faultline_course::{Lesson, runs};
 use faultline_player::rehearsal::{Rehearsal, rehearse};
+use faultline_scene::Planner;
 use serde::de::{IntoDeserializer, value};
 use serde::{Deserialize, Serialize};
 
@@ -368,6 +369,8 @@ pub struct Checker {
     play_percent: u32,
     /// The runs of each step checked so far, for the transcript.
     rehearsals: Vec<Rehearsal>,
+    /// A phone's stage, as those steps have left it.
+    phone: Planner,
     /// The only check to report, if not all.
     only_check: Option<LessonCheck>,
     known_failures: String,
@@ -396,6 +399,7 @@ impl Checker {
             completed_tasks: 0,
             play_percent: 100,
             rehearsals: vec![],
+            phone: Planner::default(),
             only_check: None,
             known_failures: String::new(),
         }
@@ -483,7 +487,7 @@ impl Checker {
 
     /// Performs the next task. Returns `false` if none was left.
     pub fn step(&mut self) -> bool {
-        let Checker { lesson, report, tasks, completed_tasks, play_percent, rehearsals, .. } = self;
+        let Checker { lesson, report, tasks, completed_tasks, play_percent, rehearsals, phone, .. } = self;
         match tasks.get(*completed_tasks).copied() {
             Some(Task::Run(run)) => execution::check_run(lesson, run, report),
             Some(Task::Step(step)) => {
@@ -494,7 +498,7 @@ impl Checker {
                 if let Some(rehearsal) = &rehearsal {
                     staging::check_runs(lesson, step, rehearsal, report);
                     staging::check_frames(lesson, step, rehearsal, report);
-                    text_fit::check_step(lesson, step, rehearsal, report);
+                    text_fit::check_step(lesson, step, rehearsal, phone, report);
                 }
                 rehearsals.push(Rehearsal { stills: vec![], ..rehearsal.unwrap_or_default() });
             }

@@ -6,8 +6,8 @@ use faultline_course::Lesson;
 use faultline_model::FigureKind;
 use faultline_player::rehearsal::{Still, rehearse};
 use faultline_scene::{
-    Frame, Gesture, Key, MIN_HANDLE_DISTANCE, Planner, Point, Requirements, Screen, Shape, Window, check,
-    frame, keeps_formation,
+    Frame, Gesture, Key, MIN_HANDLE_DISTANCE, Planner, Point, Screen, Shape, Window, check, frame,
+    keeps_formation,
 };
 
 use crate::random_play::play_randomly;
@@ -54,15 +54,11 @@ impl Stage {
     /// Draws the stills of a step, and returns the first fault.
     fn play(&mut self, stills: &[Still], may_rearrange: bool) -> Option<String> {
         self.last.take_if(|_| may_rearrange);
-        let (mut reserved, mut needs, mut first_fault) = (None, Requirements::default(), None);
-        for (index, still @ Still { staging, scene, .. }) in stills.iter().enumerate() {
-            if reserved.replace(&staging.requirements) != Some(&staging.requirements) {
-                needs.clone_from(&staging.requirements);
-            }
-            needs.include(scene);
+        let layouts = frames::plan_in_turn(stills, self.window, &mut self.planner);
+        let mut first_fault = None;
+        for (index, (still, layout)) in stills.iter().zip(&layouts).enumerate() {
             let screen = Screen::lesson(self.window, still.has_lower_pane);
-            let frame =
-                frame(&self.planner.plan(&needs, &staging.arrangement, screen), scene, scene.time.0 as f64);
+            let frame = frame(layout, &still.scene, still.scene.time.0 as f64);
             let places = Places::new(still, &frame, screen);
             let fault = self.last.as_ref().and_then(|last| places.change_from(last, index == 0));
             // The frame check sees each step on its own, with a layout that owes nothing to earlier ones.

@@ -8,7 +8,7 @@ mod typeset;
 use faultline_course::{Block, Choice, Dial, Goal, Inline, Lesson, Step, XAxis, plain_text};
 use faultline_player::deck::{Card, CardKind, Part};
 use faultline_player::rehearsal::{Rehearsal, Still, TextState};
-use faultline_scene::{Weight, Window};
+use faultline_scene::{Layout, Planner, Weight, Window};
 
 use self::typeset::Style;
 use super::{LessonCheck, Report, frames, step_subject};
@@ -54,17 +54,27 @@ struct Fit<'a> {
 }
 
 /// Records a finding for each card of a step, at the moment when it's fullest. Translations may scroll.
-pub(super) fn check_step(lesson: &Lesson, index: usize, rehearsal: &Rehearsal, report: &mut Report) {
+///
+/// `planner` has laid out the earlier steps, because a stage that has grown keeps its height.
+pub(super) fn check_step(
+    lesson: &Lesson,
+    index: usize,
+    rehearsal: &Rehearsal,
+    planner: &mut Planner,
+    report: &mut Report,
+) {
     if !lesson.lang.is_empty() {
         return;
     }
     let step = &lesson.steps[index];
-    let frames = frames::draw(&rehearsal.stills, PHONE);
+    let alone = frames::draw(&rehearsal.stills, PHONE);
+    let in_turn = frames::plan_in_turn(&rehearsal.stills, PHONE, planner);
+    let stage = tallest(alone.iter().map(|frame| frame.height).chain(in_turn.iter().map(Layout::height)));
     for kind in CardKind::ALL {
-        let fits = rehearsal.stills.iter().zip(&frames).filter_map(|(still, frame)| {
+        let fits = rehearsal.stills.iter().filter_map(|still| {
             let card = still.text.deck.cards.iter().find(|card| card.kind == kind)?;
             let height = Text { lesson, step, state: &still.text }.card(card);
-            let room = f64::from(PHONE.height) - HEADER - frame.height - lower_pane(step, still) - FOOTER;
+            let room = f64::from(PHONE.height) - HEADER - stage - lower_pane(step, still) - FOOTER;
             Some(Fit { still, height, room })
         });
         let tightest = fits.min_by(|a, b| (a.room - a.height).total_cmp(&(b.room - b.height)));
