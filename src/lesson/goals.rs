@@ -22,8 +22,11 @@ pub fn Goals(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> impl
         let hint_count = Memo::new(move |_| player.with(|runner| runner.revealed_hints(&id)));
         let spoken = plain_text(&goal.text);
         let conditions = goal.conditions.clone();
+        let is_current = Memo::new(move |_| {
+            player.read(|it| it.activity().playground().is_none_or(|it| it.dares().current() == index))
+        });
         let checklist = move || {
-            (conditions.len() > 1 && !met.get())
+            (conditions.len() > 1 && is_current.get() && !met.get())
                 .then(|| view! { <Checklist player goal=index conditions=conditions.clone()/> })
         };
         let hints = goal.hints.clone();

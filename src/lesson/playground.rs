@@ -77,7 +77,9 @@ fn progress(player: LessonPlayer, index: usize, goal: &Goal) -> View {
     };
     let advice = move || {
         if asks_for_reset.get() {
-            Some(view! { <p class="dare-alert">{tr!("This dare needs a fresh run, so reset first.")}</p> })
+            Some(
+                view! { <p class="dare-alert">{tr!("Earlier moves can spoil this dare, so reset first.")}</p> },
+            )
         } else if let Some(text) = near_miss.get() {
             Some(view! { <p class="dare-alert">{text}</p> })
         } else {

@@ -11,7 +11,6 @@ use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_course::{Lesson, LessonPart, Settings, Step};
-use faultline_player::activity::PlaygroundState;
 use faultline_player::prepare::prepare_setup;
 use faultline_player::{Navigation, sandbox};
 use faultline_sim::Scenario;
@@ -164,7 +163,7 @@ impl Sandbox {
 
     /// Starts playback, unless the playground waits for the first move.
     fn autoplay(self) {
-        if !untrack(|| self.player.read(|it| it.playground().is_some_and(PlaygroundState::is_waiting))) {
+        if !self.player.lesson().steps.iter().flat_map(|step| &step.playground).any(|it| it.waits) {
             self.playback.play();
         }
     }

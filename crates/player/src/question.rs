@@ -69,9 +69,17 @@ impl<'a> Question<'a> {
     }
 
     /// Returns `true` once the step's explanation can be displayed. It waits for the follow-up runs unless
-    /// they have their own.
+    /// they have their own, and leaves while a wrong choice is on the stage, since it describes the right one.
     pub fn shows_explanation(self) -> bool {
         let step = self.cx.step();
+        if let (Some(RunId::Dial(option) | RunId::Flaw(option)), Some(dial)) = (self.cx.run_id(), &step.dial)
+            && dial.buttons
+            && dial.no_solution_label.is_empty()
+            && (dial.repairs.is_some() || self.cx.lesson.has_summary())
+            && dial.feedback_for(option).is_some()
+        {
+            return false;
+        }
         let is_about_first_run =
             step.has_prediction() && step.follow_ups.last().is_some_and(|run| !run.explanation.is_empty());
         self.cx.runner.shows_explanation() || is_about_first_run && self.is_revealed()

@@ -503,7 +503,7 @@ fn confetti_is_for_the_main_win_and_never_for_a_wrong_guess() {
     let celebrates = |steps: Vec<Step>, guess| {
         let mut driver =
             Driver::new(&Arc::new(Lesson { steps, ..Lesson::clone(&lesson(task_step())) }), 0).unwrap();
-        driver.send(crate::QuestionInput::Predict(guess)).unwrap();
+        driver.send(QuestionInput::Predict(guess)).unwrap();
         driver.player.cx.celebrate();
         !driver.player.cx.commands.is_empty()
     };

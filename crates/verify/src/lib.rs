@@ -538,11 +538,19 @@ impl Checker {
     /// Returns the findings so far, grouped by check.
     pub fn report(mut self) -> Report {
         if let Some(check) = self.only_check {
-            self.report.findings.retain(|finding| finding.check == check);
+            self.report
+                .findings
+                .retain(|it| it.check == check || it.check == LessonCheck::StepsAreReversible && !it.passed);
             self.report.unchecked.clear();
+            if self.report.findings.is_empty() {
+                self.report.record_unchecked(
+                    check.description(),
+                    "nothing here is subject to this check".to_owned(),
+                );
+            }
         }
-        // A translation, or a sample of the plays, may pass where the lesson doesn't.
-        let is_strict = self.lesson.lang.is_empty() && self.play_percent == 100;
+        // A translation may pass where the lesson doesn't.
+        let is_strict = self.lesson.lang.is_empty();
         known_failures::apply(&self.known_failures, is_strict, &mut self.report);
         self.report.findings.sort_by_key(|finding| finding.check);
         self.report

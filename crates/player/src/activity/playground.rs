@@ -12,7 +12,7 @@ use faultline_sim::{Scenario, Timeline};
 
 pub use self::dares::Dares;
 use crate::context::Context;
-use crate::gestures::Offer;
+use crate::gestures::{Offer, message_of};
 use crate::moves::move_keys;
 use crate::playback::jump_to;
 use crate::prepare::prepare_setup;
@@ -42,6 +42,8 @@ pub struct PlaygroundState {
     dares: Dares,
     /// Whether the run has yet to be started, by the learner's first move or by Play.
     is_waiting: bool,
+    /// Whether the run came from a link or a reload and hasn't played since, so that its pause isn't the learner's choice.
+    is_restored: bool,
 }
 
 impl PlaygroundState {
@@ -51,6 +53,7 @@ impl PlaygroundState {
             changes: vec![],
             dares: Dares::default(),
             is_waiting: false,
+            is_restored: false,
         }
     }
 
@@ -116,8 +119,13 @@ impl PlaygroundState {
         // The player follows the setup, and catches up at the next event. The driver keeps its own timeline.
         let (playback, setup) = cx.plan(RunId::Attempt, setup);
         cx.run = Some(playback);
+        if timeline.len() <= setup.len() {
+            self.dares.restart(cx);
+        } else {
+            self.dares.move_on(cx);
+        }
         self.changes = find_changes(self.controls(), setup, timeline);
-        self.dares.move_on(cx);
+        self.is_restored = true;
         true
     }
 
@@ -128,11 +136,15 @@ impl PlaygroundState {
                 cx.commands.extend(self.autoplay());
             }
             Input::Tick(delta_ms) => {
-                self.is_waiting = false;
+                (self.is_waiting, self.is_restored) = (false, false);
                 self.dares.tick(delta_ms);
             }
             Input::Playground(PlaygroundInput::Pick(dare)) if dare < cx.step().goals.len() => {
-                self.dares.pick(dare)
+                self.dares.pick(dare);
+                let is_untouched = cx.run.as_ref().is_some_and(|run| run.undo_point(timeline).is_none());
+                if is_untouched && cx.step().goals[dare].needs_reset && !self.dares.is_run_fresh() {
+                    return self.update(AttemptInput::Reset.into(), cx, timeline);
+                }
             }
             Input::Attempt(AttemptInput::Undo) => undo(cx, timeline),
             Input::Playground(PlaygroundInput::Set { control, value })
@@ -160,6 +172,8 @@ impl PlaygroundState {
             false => rules.actions(world, chosen),
         };
         cx.commands.extend(actions.into_iter().map(Command::Act));
+        cx.commands
+            .extend((self.is_restored && message_of(chosen.gesture).is_none()).then_some(Command::Play));
         if chosen.gesture == Gesture::Partition && world.stage_view().links.iter().any(|link| link.cut) {
             cx.show(Feedback::SideEffect(tr!("This partition replaces the previous one")));
         }
@@ -172,7 +186,9 @@ impl PlaygroundState {
             self.changes.retain(|change| change.since <= timeline.cursor());
             self.changes.push(Change { since: timeline.cursor() + 1, control, value });
             cx.commands.extend(move_keys(&script).into_iter().map(|line| Command::Perform(line.to_owned())));
-        } else if self.is_waiting || cx.transport.is_playing() {
+        }
+        // Only a pause that the learner has chosen outlasts the press of a control.
+        if self.is_waiting || self.is_restored || cx.transport.is_playing() {
             cx.commands.push(Command::Play);
         }
     }
@@ -220,6 +236,7 @@ fn undo(cx: &mut Context, timeline: &Timeline) {
     cx.commands.push(Command::Load(Box::new(run.truncate(timeline, length))));
     cx.show(Feedback::Announcement(tr!("Undone.").to_owned()));
     cx.commands.push(jump_to(time, length));
+    cx.commands.extend(cx.transport.is_playing().then_some(Command::Play));
 }
 
 /// Finds the changes that `run` has made to the controls since `setup`, by the interventions that each value makes.

@@ -274,6 +274,7 @@ impl TaskState {
             // The other inputs are about the attempt, so it has to be on the stage.
             _ if cx.run_id() != Some(RunId::Attempt) => {}
             Input::Attempt(AttemptInput::Move(key)) => {
+                self.play_on();
                 let Some(chosen) = Move::find(self.moves(), &key) else { return Ok(()) };
                 self.queued = Some(chosen.open);
                 cx.commands.extend((!is_at_decision(cx, timeline)).then_some(Command::Play));

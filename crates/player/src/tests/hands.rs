@@ -375,3 +375,23 @@ fn a_stalled_message_does_not_claim_to_arrive() {
 fn a_saved_partition_is_known_by_its_former_name() {
     assert!(crate::moves::Move::is_named("partition S1 | S2 S3", "split S1 | S2 S3"));
 }
+
+#[test]
+fn explanation_leaves_while_a_wrong_repair_is_on_the_stage() {
+    let mut driver = open(1);
+    let is_explained = [1, 0, 1].map(|option| {
+        driver.act(DialInput::Choose(option));
+        driver.player.question().shows_explanation()
+    });
+    assert_eq!(is_explained, [true, false, true]);
+}
+
+#[test]
+fn move_resumes_a_restored_playground() {
+    let mut driver = open(2);
+    driver.wait(1);
+    driver.is_playing = false;
+    driver.send(Navigation::Adopt(Some(crate::runner::Screen::Step(2)))).unwrap();
+    driver.send(handle(Gesture::Crash(S1))).unwrap();
+    assert!(driver.is_playing);
+}

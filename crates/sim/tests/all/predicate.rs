@@ -162,7 +162,7 @@ fn checklist_keeps_completed_steps_and_waits_with_later_ones() {
 fn cut_holds_until_the_link_heals() {
     let (goal, mut run, counts) = (goal(r#"{"cut": ["B", "A"]}"#), lamps(), ActionCounts::default());
     let is_met = ["cut A->B", "heal all"].map(|line| {
-        faultline_sim::perform(&mut run, line).unwrap();
+        perform(&mut run, line).unwrap();
         goal.is_met(&Moment::new(run.world(), &counts), &Progress::new(&goal))
     });
     assert_eq!(is_met, [true, false]);

@@ -16,7 +16,7 @@ const MIN_EXPLANATION_MS: f64 = 4_000.0;
 #[derive(Clone, Default)]
 pub struct Dares {
     current: usize,
-    /// The dare that was current when the run started.
+    /// The dare that was current when the run started, and for every move since.
     fresh: Option<usize>,
     /// Whether the learner has made a move for the current dare. Background traffic alone makes no near miss.
     is_attempted: bool,
@@ -76,6 +76,7 @@ impl Dares {
         if self.explanation_ms <= 0.0 {
             self.move_on(cx);
         }
+        self.fresh.take_if(|fresh| *fresh != self.current);
         self.is_attempted = true;
     }
 
