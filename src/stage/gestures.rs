@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use faultline_course::moves::OpenMove;
-use faultline_model::{MsgId, NodeId};
+use faultline_model::{MsgId, NodeId, Prominence};
 use faultline_player::Touch;
 use faultline_scene::{self as scene, Key, Point, Rect};
 use leptos::ev::{self, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
@@ -29,6 +29,8 @@ const FLICK_PX: f64 = 40.0;
 const TOUCH_REACH_PX: f64 = 44.0;
 /// The distance within which a mouse or pen catches a message.
 const MOUSE_REACH_PX: f64 = 20.0;
+/// The distance within which a tap cuts a wire.
+const WIRE_REACH_PX: f64 = 22.0;
 /// The longest expected delay between releasing a pointer and the resulting click.
 const CLICK_TIMEOUT: Duration = Duration::from_millis(400);
 /// The time after which a finger that rests on a target opens its menu.
@@ -121,8 +123,30 @@ impl Gestures {
         }
     }
 
-    /// Returns the target that a pointer is aimed at. Messages are small and move, so a near miss counts.
+    /// Returns the target that a tap is aimed at. A wire that can be cut wins over the spare room around a machine, and
+    /// over messages that are only passing by.
     fn aim(self, event: &MouseEvent) -> Option<Target> {
+        let (stage, target) = (self.stage, self.target_near(event));
+        let scene = stage.scene.get_untracked();
+        let message = scene.messages.iter().find(|it| target == Some(Target::Msg(it.id)));
+        let is_for_message = message.is_some_and(|message| {
+            let is_hit = event_target_of(event) == target;
+            if message.prominence == Prominence::Envelope {
+                message.tappable || is_hit && scene.paused
+            } else {
+                message.tappable && is_hit
+            }
+        });
+        if is_for_message || handles::handle_of(stage, event).is_some() {
+            return target;
+        }
+        let point = stage.viewport.get().to_picture(self.position(event));
+        let wire = stage.renderer.with(|it| it.frame()?.wire_near(&scene, point, WIRE_REACH_PX));
+        wire.map(|[a, b]| Target::Link(a, b)).or(target)
+    }
+
+    /// Returns the target under a pointer. Messages are small and move, so a near miss counts.
+    fn target_near(self, event: &MouseEvent) -> Option<Target> {
         let stage = self.stage;
         let hit = event_target_of(event);
         if matches!(hit, Some(Target::Node(_) | Target::Msg(_))) {
@@ -147,7 +171,7 @@ impl Gestures {
     /// Returns the target whose menu a pointer asks for. On a handle, that's the handle's machine.
     fn menu_target(self, event: &MouseEvent) -> Option<Target> {
         let owner = || handles::handle_of(self.stage, event)?.gesture.node().map(Target::Node);
-        self.aim(event).or_else(owner)
+        self.target_near(event).or_else(owner)
     }
 
     /// Opens the menu of `target` instead of finishing the press. Returns `false` if there is no such menu.

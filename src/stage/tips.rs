@@ -83,12 +83,14 @@ impl Tips {
     }
 
     fn draw(self, tip: Tip) -> Option<Item> {
-        self.is_welcome().then(|| self.stage.renderer.with_untracked(|it| it.frame()?.draw_tip(tip)))?
+        // A wire outlasts the messages that its tip is about.
+        let applies = self.is_welcome() && self.offered().iter().any(|it| it.name == tip.name);
+        applies.then(|| self.stage.renderer.with_untracked(|it| it.frame()?.draw_tip(tip)))?
     }
 
-    /// Shows the first tip that the learner hasn't seen and that has room, if any.
-    fn show_next(self) {
-        let (scene, seen) = (self.stage.scene.get(), self.seen.get());
+    /// Returns the tips for the gestures that are possible at the moment. Reactive.
+    fn offered(self) -> Vec<Tip> {
+        let scene = self.stage.scene.get();
         let mut tips = scene.tips();
         // Someone who is on call isn't looking for more faults.
         if scene.has_menus && !self.stage.setup.config().inspects {
@@ -99,6 +101,12 @@ impl Tips {
                 subject: Key::Node(it.id),
             }));
         }
+        tips
+    }
+
+    /// Shows the first tip that the learner hasn't seen and that has room, if any.
+    fn show_next(self) {
+        let (mut tips, seen) = (self.offered(), self.seen.get());
         tips.retain(|tip| !seen.split(' ').any(|name| name == tip.name));
         let next = tips.into_iter().find(|tip| self.draw(*tip).is_some());
         self.current.set_if_changed(next);

@@ -2,12 +2,15 @@
 
 use faultline_i18n::tr;
 
+use crate::frame::drawn_wire;
 use crate::geometry::{Point, Rect, point};
 use crate::mark::{Align, Pen, Shape};
 use crate::{Font, Gesture, Handle, Item, Key, Layout, Scene};
 
 const FONT: Font = Font::bold(14.0);
 const BUTTON_SIZE: f64 = 48.0;
+/// The room between the Heal button and other things to tap, in pixels.
+const MARGIN: f64 = 8.0;
 /// The distance between the positions that [`nearest_free`] tries, in pixels.
 const GRID: f64 = 6.0;
 
@@ -69,12 +72,25 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: 
         let home = crack.get(crack.len() / 2).copied().or(cross);
         let home = home.unwrap_or(corner.unwrap_or(&corners[0]).center());
         let free = |obstacles: &[Rect]| nearest_free(home, bounds, area, obstacles, &stray);
-        let at = free(&reserved).or_else(|| free(obstacles));
+        let off_wires = if is_heal { with_cuttable_wires(layout, scene, &reserved) } else { None };
+        let at = off_wires.and_then(|it| free(&it)).or_else(|| free(&reserved)).or_else(|| free(obstacles));
         let at = at.unwrap_or(bounds.shifted(home).kept_inside(area).center());
         obstacles.push(bounds.shifted(at));
         items.push(item(handle, at, bounds, pen, label.to_owned()));
     }
     items
+}
+
+/// Returns `obstacles` and the wires that a tap would cut, all with a margin, or `None` if there are no such wires.
+fn with_cuttable_wires(layout: &Layout, scene: &Scene, obstacles: &[Rect]) -> Option<Vec<Rect>> {
+    let mut taken: Vec<Rect> = obstacles.iter().map(|it| it.inflated(MARGIN)).collect();
+    for handle in &scene.handles {
+        let Gesture::Cut(a, b) = handle.gesture else { continue };
+        for wire in [drawn_wire(layout, a, b), drawn_wire(layout, b, a)].into_iter().flatten() {
+            taken.extend(wire.points(16).map(|at| Rect::around(at, 2.0 * MARGIN, 2.0 * MARGIN)));
+        }
+    }
+    (taken.len() > obstacles.len()).then_some(taken)
 }
 
 fn draw_button(bounds: Rect, is_heal: bool, label: Option<&str>) -> Pen {

@@ -37,7 +37,9 @@ impl Crack {
         let is_server = |id: &NodeId| scene.node(*id).is_some_and(|node| !node.is_client);
         let server_cuts =
             scene.links.iter().filter(|link| link.is_dead() && link.ends.iter().all(is_server)).count();
-        for with_clients in [true, false].into_iter().take(if server_cuts > 1 { 2 } else { 1 }) {
+        // Where wires are cut one by one, a crack across a client's working wire would pass for another cut.
+        let may_ignore_clients = server_cuts > 1 && !scene.links.iter().any(|link| link.tappable);
+        for with_clients in [true, false].into_iter().take(if may_ignore_clients { 2 } else { 1 }) {
             let sides = sides(layout, scene, with_clients);
             for link in scene.links.iter().filter(|link| link.is_dead()) {
                 let [Some(a), Some(b)] = link.ends.map(index) else { continue };

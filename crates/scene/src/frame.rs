@@ -278,6 +278,28 @@ impl Frame {
         machines.any(|item| item.ink().any(|it| it.contains(Rect::around(point, 0.0, 0.0))))
     }
 
+    /// Returns the ends of the nearest wire within `reach` of `point` that a tap would cut or reconnect. There is none
+    /// on a machine, but there may be in the spare room of its card.
+    pub fn wire_near(&self, scene: &Scene, point: Point, reach: f64) -> Option<[NodeId; 2]> {
+        let (mut nearest, mut least) = (None, reach);
+        for item in &self.items {
+            let Key::Wire(a, b) = item.key else { continue };
+            if buttons::find(scene, &[Gesture::Cut(a, b), Gesture::Reconnect(a, b)]).is_none() {
+                continue;
+            }
+            for mark in &item.marks {
+                let Shape::Polyline(line) = &mark.shape else { continue };
+                for pair in line.windows(2) {
+                    let distance = point.distance_to_segment(pair[0], pair[1]);
+                    if distance < least {
+                        (nearest, least) = (Some([a, b]), distance);
+                    }
+                }
+            }
+        }
+        nearest.filter(|_| !self.is_on_machine(point) && self.proxy_at(point).is_none())
+    }
+
     /// Updates the moving items and the particles for another time between the same two events.
     pub fn advance(&mut self, layout: &Layout, scene: &Scene, time_us: f64) {
         let layout = self.adjusted_layout.as_deref().unwrap_or(layout);
@@ -407,7 +429,7 @@ impl Frame {
                 self.items.push(Item::decoration(
                     Key::Wire(a, b),
                     "wires",
-                    Rect::around(middle, 0.0, 0.0),
+                    Rect::around(wire.middle(), 0.0, 0.0),
                     pen,
                 ));
             }
@@ -575,7 +597,7 @@ impl Frame {
 }
 
 /// Returns the line for one direction of a link: its own arc if it has one, or else the line that both share.
-fn drawn_wire(layout: &Layout, from: NodeId, to: NodeId) -> Option<Wire> {
+pub(crate) fn drawn_wire(layout: &Layout, from: NodeId, to: NodeId) -> Option<Wire> {
     layout.arc(from, to).filter(|arc| !arc.is_label_detour).or_else(|| layout.link(from, to))
 }
 

@@ -50,6 +50,13 @@ impl Point {
         (dx * dx + dy * dy).sqrt()
     }
 
+    /// Returns the distance to the nearest point on the line segment from `start` to `end`.
+    pub(crate) fn distance_to_segment(self, start: Point, end: Point) -> f64 {
+        let heading = start.direction(end);
+        let along = (self.x - start.x) * heading.x + (self.y - start.y) * heading.y;
+        self.distance(start.moved(heading, along.min(start.distance(end)).max(0.0)))
+    }
+
     /// Returns the unit vector that points to `other`, or to the right if the points coincide.
     pub(crate) fn direction(self, other: Point) -> Point {
         let length = self.distance(other);

@@ -8,7 +8,7 @@ use faultline_model::{NodeId, Prominence};
 
 use crate::buttons::{self, is_hinted};
 use crate::envelope::Envelope;
-use crate::geometry::{Point, Rect, point};
+use crate::geometry::{Point, Rect, point, rect};
 use crate::mark::{Align, Pen};
 use crate::wire::{Wire, interpolate};
 use crate::{Font, Gesture, Item, Layout, Message, Scene, Travel, messages};
@@ -22,7 +22,7 @@ const MAX_DETOUR: f64 = 110.0;
 /// Returns the percentage at which a message waits that has covered `progress` of its path. It's clear of both ends, and
 /// of the stops, because reserving an area could move the machines.
 pub(crate) fn unreserved_percent(progress: f64) -> u8 {
-    let percent = 20 + (progress * 60.0) as u8;
+    let percent = 35 + (progress * 40.0) as u8;
     percent + u8::from(STOP_PERCENTS.contains(&percent))
 }
 
@@ -91,6 +91,14 @@ impl WaitingArea {
         let at = buttons::nearest_free(home.at, room, layout.regions.area, obstacles, &stray)?;
         (distance(&wire, at) <= reach).then_some(WaitingArea { at, ..self })
     }
+
+    /// Returns this area near the middle of its wire, if there's room for an envelope that has no ✕.
+    fn squeezed(self, layout: &Layout, obstacles: &[Rect]) -> Option<WaitingArea> {
+        let middle = layout.arc(self.route[0], self.route[1])?.middle();
+        let bounds = envelope(layout).bounds(self.ems);
+        let at = buttons::nearest_free(middle, bounds, layout.regions.area, obstacles, &|_| 0.0)?;
+        (at.distance(middle) <= MAX_DETOUR / 2.0).then_some(WaitingArea { at, ..self })
+    }
 }
 
 fn envelope(layout: &Layout) -> Envelope {
@@ -158,9 +166,10 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, obstacles: &mut Vec<Rect>) -
     trails
 }
 
-/// Gives each waiting message a place: its area, any free room, or else the nearest stack.
+/// Gives each waiting message a place: its area, any free room, or else the nearest stack, preferably on its route.
 fn stacks<'s>(layout: &Layout, scene: &'s Scene, obstacles: &mut Vec<Rect>) -> Vec<Stack<'s>> {
     let (mut stacks, fixed): (Vec<Stack>, _) = (vec![], obstacles.len());
+    let can_drop = scene.handles.iter().any(|it| matches!(it.gesture, Gesture::Drop(_)));
     // Messages with a waiting area go first, so that the others can't take it.
     for has_area in [true, false] {
         for message in &scene.messages {
@@ -178,12 +187,16 @@ fn stacks<'s>(layout: &Layout, scene: &'s Scene, obstacles: &mut Vec<Rect>) -> V
             let mut stack = stacks.iter().position(|it| it.area.is_same_place(&reserved.unwrap_or(wanted)));
             if stack.is_none() {
                 let free = reserved.or_else(|| wanted.placed(layout, obstacles, f64::INFINITY));
+                let free = free.or_else(|| if can_drop { None } else { wanted.squeezed(layout, obstacles) });
                 if let Some(area) = free.or(stacks.is_empty().then_some(wanted)) {
                     obstacles.push(area.room(layout));
                     stacks.push(Stack { area, messages: vec![message] });
                     continue;
                 }
-                stack = (0..stacks.len()).min_by_key(|&it| stacks[it].area.at.distance(wanted.at) as u32);
+                stack = (0..stacks.len()).min_by_key(|&it| {
+                    let area = stacks[it].area;
+                    (area.route != wanted.route, area.at.distance(wanted.at) as u32)
+                });
             }
             // A hint has to point at something that can be tapped.
             let is_on_top = is_hinted(scene, &[Gesture::Deliver(message.id), Gesture::Drop(message.id)]);
@@ -196,9 +209,11 @@ fn stacks<'s>(layout: &Layout, scene: &'s Scene, obstacles: &mut Vec<Rect>) -> V
 
 fn draw_count(pen: &mut Pen, envelope: Envelope, count: usize) {
     if count > 1 {
-        let badge = Rect::around(point(envelope.paper().x + 5.0, envelope.paper().y + 6.0), 20.0, 20.0);
+        // A bare number would read as part of the message.
+        let (font, text) = (Font::bold(14.0), format!("×{}", count.min(99)));
+        let badge = rect(envelope.paper().x - 5.0, envelope.paper().y - 4.0, font.width(&text) + 8.0, 20.0);
         pen.rect("bubble", badge, 10.0);
-        pen.text("inverse", badge, Align::Center, Font::bold(14.0), &count.min(99).to_string());
+        pen.text("inverse", badge, Align::Center, font, &text);
     }
 }
 

@@ -62,7 +62,7 @@ fn messages_at_one_place_stack_with_the_oldest_on_top() {
         let marks = &item(&mut frame, Key::Message(MsgId(id))).marks;
         marks.iter().filter_map(|mark| Some(mark.text()?.0.to_owned())).collect::<Vec<_>>()
     };
-    assert_eq!([texts(0), texts(2)], [vec!["Vote?", "3"], vec![]]);
+    assert_eq!([texts(0), texts(2)], [vec!["Vote?", "×3"], vec![]]);
 }
 
 #[test]
@@ -170,6 +170,33 @@ fn a_cut_that_a_client_bridges_is_not_a_crack() {
     scene.links[1].cut = [false; 2];
     scene.nodes[2].is_client = true;
     assert!(!has(&staging.still(&scene, desktop()), Key::Crack));
+}
+
+#[test]
+fn no_crack_crosses_a_working_wire_where_wires_are_cut_one_by_one() {
+    let (staging, mut scene) = fixtures::cluster(4);
+    send(&mut scene, 1, 3, "Saved", 50);
+    send(&mut scene, 2, 3, "Saved", 50);
+    scene.nodes[3].is_client = true;
+    for link in &mut scene.links {
+        link.cut = [link.ends[0] == NodeId(0) && link.ends[1] != NodeId(3); 2];
+        link.tappable = true;
+    }
+    assert!(!has(&staging.still(&scene, desktop()), Key::Crack));
+}
+
+#[test]
+fn a_wire_that_can_be_cut_takes_taps_and_is_clear_of_the_heal_button() {
+    let (staging, mut scene) = partitioned();
+    let [a, b] = [NodeId(1), NodeId(2)];
+    scene.handles = [Gesture::Cut(a, b), Gesture::Heal].map(Handle::new).into();
+    let mut frame = staging.still(&scene, desktop());
+    let middle = item(&mut frame, Key::Wire(a, b)).bounds.center();
+    let heal = item(&mut frame, Key::Handle(Gesture::Heal)).at;
+    assert_eq!(frame.wire_near(&scene, middle, 5.0), Some([a, b]));
+    assert_eq!(frame.wire_near(&scene, heal, 22.0), None);
+    scene.handles.clear();
+    assert_eq!(frame.wire_near(&scene, middle, 5.0), None);
 }
 
 #[test]
