@@ -200,10 +200,11 @@ fn term_cells(server: &Server) -> Vec<Cell> {
             Some((index, entry_card(server.log.get(index)?).solid(index <= server.commit_index)))
         })
     };
-    let indexed = recent(3).map(|(index, card)| {
-        Cell::row(msg!("indexed"), [Card { text: format!("{index}: {}", card.text), ..card }])
-    });
-    let entries = recent(2).map(|(_, card)| Cell::row(msg!("entry"), [card])).chain(indexed);
+    let numbered = |index: u64, card: Card| Card { text: format!("{index}: {}", card.text), ..card };
+    let indexed = recent(3).map(|(index, card)| Cell::row(msg!("indexed"), [numbered(index, card)]));
+    // Once earlier entries are out of view, a card's position no longer gives its index.
+    let cards = recent(2).map(|(index, card)| if last > 2 { numbered(index, card) } else { card });
+    let entries = cards.map(|card| Cell::row(msg!("entry"), [card])).chain(indexed);
     let replaced = server.overwritten.0.as_deref().filter(|(index, old)| server.log.get(*index) != Some(old));
     let replaced = replaced.map(|(_, old)| Cell::row(msg!("erased"), [entry_card(old).struck_out(true)]));
     let office = office.map(|text| Cell::new(msg!("office"), text));
