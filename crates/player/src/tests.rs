@@ -499,6 +499,13 @@ fn next_handle_is_there_while_the_move_plays_and_cuts_it_short() {
 }
 
 #[test]
+fn move_that_is_going_to_lose_offers_no_next_one() {
+    let mut driver = Driver::open(task_step());
+    driver.send(AttemptInput::Move("deliver C1->Lock Acquire".to_owned())).unwrap();
+    assert!(driver.task().is_playing() && driver.scene().handles.is_empty());
+}
+
+#[test]
 fn confetti_is_for_the_main_win_and_never_for_a_wrong_guess() {
     let celebrates = |steps: Vec<Step>, guess| {
         let mut driver =

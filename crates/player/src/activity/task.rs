@@ -13,7 +13,7 @@ use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::{Inline, Rules, Settings, plain_text};
 use faultline_i18n::tr;
 use faultline_scene::{Gesture, Handle};
-use faultline_sim::Timeline;
+use faultline_sim::{EventKind, Timeline};
 
 use super::Hints;
 use super::dead_end::{self, DeadEnd};
@@ -72,6 +72,8 @@ pub struct TaskState {
     turn: Turn,
     /// The move that the learner chose while an earlier one was still playing.
     queued: Option<OpenMove>,
+    /// Whether that choice has skipped messages that travel by themselves, so that it applies to a later picture.
+    has_skipped: bool,
     win: Option<Win>,
     /// The goals that any attempt has earned. The runner gets them only with the verdict.
     earned: Vec<(String, GoalCost)>,
@@ -240,6 +242,7 @@ impl TaskState {
             made: vec![],
             turn: Turn::Deciding(vec![]),
             queued: None,
+            has_skipped: false,
             win: None,
             earned: vec![],
             earned_stars: 0,
@@ -343,6 +346,10 @@ impl TaskState {
     ) -> Result {
         self.play_on();
         self.queued = Some(chosen);
+        let is_delivery =
+            |number| timeline.event(number).is_some_and(|event| event.kind == EventKind::Delivered);
+        self.has_skipped = (self.rules.waits.is_empty() || self.rules.flow.0 > 0)
+            && (timeline.cursor() + 1..=timeline.len()).any(is_delivery);
         if !is_at_decision(cx, timeline) && !cx.skip_to_end(timeline) {
             cx.finish_run(timeline);
             self.judge(cx, timeline);
@@ -362,32 +369,45 @@ impl TaskState {
             return Ok(());
         };
         let mut next = chosen.apply(timeline, &self.rules)?;
-        let (start, after) = (timeline.cursor(), available(&next, &self.rules, Some(&chosen)));
+        let start = timeline.cursor();
+        let WatchReport { goals, mistakes, .. } = self.look_ahead(cx, &mut next, start);
+        let loses = goals.is_empty() && !mistakes.is_empty();
+        let after = if loses { vec![] } else { available(&next, &self.rules, Some(&chosen)) };
         let handles = self.rules.handles(next.world(), &after.iter().map(|it| it.open).collect::<Vec<_>>());
         self.turn = Turn::Playing { before: self.moves().to_vec(), after, handles };
         self.made.push((chosen, start));
         self.hints.move_to(self.position());
-        self.earn_goals(cx, &mut next, start);
+        self.earn_goals(goals, cx, &mut next);
         let end = next.cursor();
         next.seek(start);
         let time_scale = if self.rules.flow.0 == 0 { MOVE_TIME_SCALE } else { 1.0 };
         let first_frame = cx.run.as_mut().and_then(|run| run.play_move(&next, end, time_scale));
         cx.commands.extend([Command::Load(Box::new(next)), Command::Play].into_iter().chain(first_frame));
+        if std::mem::take(&mut self.has_skipped) {
+            cx.show(Feedback::SideEffect(tr!("Your last move played out first")));
+        }
         Ok(())
     }
 
-    /// Earns the goals that `timeline` meets between position `start` and its cursor, and ends it on the frame that
-    /// shows the win.
-    fn earn_goals(&mut self, cx: &mut Context, timeline: &mut Timeline, start: u32) {
-        let Some(run) = cx.run.as_ref().filter(|_| cx.counts_goals() && !self.is_won()) else { return };
-        let (mut watcher, length, mut goals) = (run.watcher.clone(), timeline.cursor(), vec![]);
+    /// Returns the goals and mistakes that count in `timeline`, between position `start` and its cursor.
+    fn look_ahead(&self, cx: &Context, timeline: &mut Timeline, start: u32) -> WatchReport {
+        let mut report = WatchReport::default();
+        let Some(run) = cx.run.as_ref().filter(|_| cx.counts_goals() && !self.is_won()) else {
+            return report;
+        };
+        let (mut watcher, length) = (run.watcher.clone(), timeline.cursor());
         timeline.seek(start);
         while timeline.cursor() < length && timeline.step().is_some() {
-            goals.extend(watcher.observe(timeline).goals);
+            report.append(watcher.observe(timeline));
         }
-        let Some((goal, _)) = goals.first() else { return };
+        report
+    }
+
+    /// Earns the goals that the last move of `timeline` meets, and ends it on the frame that shows the win.
+    fn earn_goals(&mut self, goals: Vec<(String, GoalCost)>, cx: &mut Context, timeline: &mut Timeline) {
+        let (Some((goal, _)), Some(run)) = (goals.first(), &cx.run) else { return };
         let won = cx.step().goals.iter().find(|it| it.id == *goal);
-        let length = won.and_then(|it| winning_frame(it, timeline, run.start())).unwrap_or(length);
+        let length = won.and_then(|it| winning_frame(it, timeline, run.start())).unwrap_or(timeline.cursor());
         *timeline = timeline.copy_until(length);
         cx.runner.record_attack(goal, self.history().join("\n"));
         let stars = cx.runner.stars_for(self.made.len() as u32).filter(|_| self.is_unmodified);

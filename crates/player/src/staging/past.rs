@@ -17,7 +17,11 @@ pub(super) struct Past<'t> {
 
 impl Past<'_> {
     fn violations(&self) -> Vec<VerdictView> {
-        let time = Time(self.timeline.world().now().0.saturating_sub(self.per_second.0 * NEWS_SECONDS));
+        let Some(time) =
+            self.timeline.world().now().0.checked_sub(self.per_second.0 * NEWS_SECONDS).map(Time)
+        else {
+            return vec![];
+        };
         let position =
             self.timeline.events().position_at(time).clamp(self.timeline.start(), self.timeline.cursor());
         self.timeline.world_after(position).verdicts().into_iter().filter(VerdictView::is_violated).collect()
