@@ -23,7 +23,7 @@ test('the current dare lists its conditions, and another can be picked', async (
   await button(page, 'Flip a coin').click();
   await expect(page.getByRole('list', { name: 'Conditions' }).getByRole('listitem')).toHaveText([/: met$/, /: not met$/]);
   await button(page, 'Get a decision without the coin or a pause.').click();
-  await expect(dares(page).nth(1)).toContainText('needs a fresh run');
+  await expect(dares(page).nth(1)).toContainText('so reset first');
   await page.getByRole('button', { name: /^Reset: / }).click();
   await expect(dares(page).nth(1)).toContainText('The coin has never been turned on: met');
 });

@@ -378,7 +378,8 @@ fn schema_covers_every_block() {
     }
     let goal = &schema["goal"];
     assert!(
-        goal["properties"]["tries"].is_object() && goal["required"].as_array().unwrap().len() >= 5,
+        goal["properties"]["tries"].is_object()
+            && goal["required"] == serde_json::json!(["id", "text", "hints", "solution"]),
         "{goal}"
     );
 }

@@ -14,7 +14,9 @@ use faultline_verify::{Checker, LessonCheck, Report};
 pub fn vacuous_checks(lesson: &Lesson, report: &Report) -> Vec<LessonCheck> {
     let applies = |kind: &LessonCheck| match kind {
         LessonCheck::FixesHold | LessonCheck::AnswersMatchPictures => false,
-        LessonCheck::TasksNeedThought => lesson.steps.iter().any(|step| step.task.is_some()),
+        LessonCheck::TasksNeedThought | LessonCheck::VerdictsMatchFrames | LessonCheck::FirstMovesAreFair => {
+            lesson.steps.iter().any(|step| step.task.is_some())
+        }
         LessonCheck::WrongBeliefsFail => lesson.steps.iter().any(faultline_course::Step::has_prediction),
         _ => true,
     };

@@ -24,7 +24,7 @@ fn objection(slug: &str, change: impl Fn(&mut Puzzle)) -> String {
 #[test]
 fn all_puzzles_can_be_played_and_solved() {
     let puzzles = content::puzzles().unwrap();
-    crate::assert_all_pass(&puzzles, |puzzle| Checker::new(puzzle.clone()).without_searches());
+    crate::assert_all_pass(&puzzles, |puzzle| crate::sampling_checker(puzzle).without_searches());
     crate::assert_all_pass(&puzzles, |puzzle| crate::sampling_checker(puzzle).only_random_play());
 }
 
