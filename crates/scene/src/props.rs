@@ -29,6 +29,8 @@ pub(crate) enum Button {
 }
 
 impl Button {
+    pub const ALL: [Button; 4] = [Button::Timer, Button::Power, Button::Reboot, Button::Pause];
+
     pub fn of(gesture: Gesture) -> Option<Button> {
         match gesture {
             Gesture::TimeOut(_) => Some(Button::Timer),

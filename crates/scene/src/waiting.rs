@@ -10,8 +10,9 @@ use crate::buttons::{self, is_hinted};
 use crate::envelope::Envelope;
 use crate::geometry::{Point, Rect, point, rect};
 use crate::mark::{Align, Pen};
+use crate::props::Button;
 use crate::wire::{Wire, interpolate};
-use crate::{Font, Gesture, Item, Layout, Message, Scene, Travel, messages};
+use crate::{Font, Gesture, Item, Layout, MIN_HANDLE_DISTANCE, Message, Scene, Travel, messages};
 
 /// The percentages of its path at which a message waits if it's caught as it's sent. Only these get reserved areas.
 pub(crate) const STOP_PERCENTS: [u8; 3] = [15, 50, 85];
@@ -87,8 +88,20 @@ impl WaitingArea {
             let own = distance(&wire, at);
             2.0 * own + if own > 12.0 && others().any(|(_, it)| distance(it, at) < own) { 60.0 } else { 0.0 }
         };
+        // The ✕ is smaller than a finger, so it can be clear of a machine's button and still too close to it.
+        let centers: Vec<Point> = layout
+            .cards
+            .iter()
+            .flat_map(|slot| Button::ALL.map(|it| slot.size.props.button(slot.base(), it)))
+            .flatten()
+            .collect();
+        let penalty = |at: Point| {
+            let cross = at.moved(drop_offset(envelope(layout)), 1.0);
+            stray(at)
+                + if centers.iter().any(|it| it.distance(cross) < MIN_HANDLE_DISTANCE) { 60.0 } else { 0.0 }
+        };
         let room = WaitingArea { at: Point::default(), ..self }.room(layout);
-        let at = buttons::nearest_free(home.at, room, layout.regions.area, obstacles, &stray)?;
+        let at = buttons::nearest_free(home.at, room, layout.regions.area, obstacles, &penalty)?;
         (distance(&wire, at) <= reach).then_some(WaitingArea { at, ..self })
     }
 
