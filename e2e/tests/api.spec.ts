@@ -75,7 +75,7 @@ test('act returns its event, and step, seek, play and pause move the cursor', { 
   const result: ActResult = await player.act({ crash: 'S2' });
   expect(result).toEqual({ event: 21, at: afterTwenty.time, text: expect.stringContaining('S2') });
   expect((await player.view()).nodes[1].status).toBe('down');
-  expect((await player.act({ script: 'partition S1 S2 | S3 S4 S5' })).text).toContain('splits');
+  expect((await player.act({ script: 'partition S1 S2 | S3 S4 S5' })).text).toContain('is partitioned');
   expect((await player.view()).links.find((link) => link.from === 'S1' && link.to === 'S3')!.cut).toBe(true);
   await player.call('step', 30);
   const [end, digest] = [await player.view(), await player.digest()];

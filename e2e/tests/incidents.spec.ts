@@ -134,6 +134,7 @@ test('an older link opens its incident, which is accessible @everywhere', { tag:
   await expect(page).toHaveURL(/incidents\/charged-twice\/$/);
   await player.ready();
   await player.finishRun();
+  await player.leaveIntro();
   await expect(incident(page).getByText('The second attempt had a different key')).toBeVisible();
   await expect(incident(page).getByText('Not quite')).toHaveCount(0);
   await expectAccessible(page, 'incident');

@@ -418,7 +418,10 @@ test('two-phase-commit can be completed by keyboard, including a crash and a dro
   // The playground runs by itself, and has the keyboard shortcuts for faults.
   await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
   await player.node('Coordinator').focus();
-  for (const key of ['Space', 'Home']) await keys.press(key);
+  await keys.press('Space');
+  await player.handle('Send €30').first().focus();
+  await keys.press('Enter');
+  await player.node('Coordinator').focus();
   const preparedCount = async () => (await player.view()).nodes.filter((node) => node.role === 'prepared').length;
   for (let i = 0; i < 40 && (await preparedCount()) < 2; i++) await keys.press('ArrowRight');
   for (const key of ['c', 'Space']) await keys.press(key);

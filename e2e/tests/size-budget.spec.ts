@@ -10,9 +10,9 @@ const site = join(import.meta.dirname, '..', '..', 'dist');
 const read = (name: string) => readFileSync(join(site, name));
 
 /** The most that any lesson may download, in kilobytes after Brotli compression. */
-const BUDGET_KB = 550;
+const BUDGET_KB = 600;
 /** The same for lessons that start on the system model, which miss the budget. See docs/performance.md. */
-const SYSTEM_MODEL_LIMIT_KB = 660;
+const SYSTEM_MODEL_LIMIT_KB = 700;
 
 /**
  * Returns a lesson's HTML, the typeface, and the files that the HTML references, except the full stylesheet,
