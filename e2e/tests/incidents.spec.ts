@@ -129,12 +129,12 @@ test('a throttled outage says when there is room for more load @desktop', async 
   await player.expectTone('warn');
 });
 
-test('an older link opens its incident, which is accessible @everywhere', { tag: '@core' }, async ({ page, player }) => {
+test('an older link opens its incident, which is accessible @everywhere', { tag: '@core' }, async ({ page, player, isMobile }) => {
   await page.goto('incidents/#charged-twice', { waitUntil: 'commit' });
   await expect(page).toHaveURL(/incidents\/charged-twice\/$/);
   await player.ready();
   await player.finishRun();
-  await player.leaveIntro();
+  if (isMobile) await incident(page).getByRole('button', { name: 'Show the choices' }).click();
   await expect(incident(page).getByText('The second attempt had a different key')).toBeVisible();
   await expect(incident(page).getByText('Not quite')).toHaveCount(0);
   await expectAccessible(page, 'incident');
