@@ -257,7 +257,10 @@ mod tests {
     #[test]
     fn partition_lists_every_group() {
         let action = Action::Partition((0..3).map(|node| vec![NodeId(node)]).collect());
-        assert_eq!(describe(EventKind::Partitioned, &action), "The network is partitioned into {S1}, {S2} and {S3}");
+        assert_eq!(
+            describe(EventKind::Partitioned, &action),
+            "The network is partitioned into {S1}, {S2} and {S3}"
+        );
     }
 }
 
