@@ -114,7 +114,7 @@ pub enum Predicate {
     /// The predicates held in order, each at a later event than the previous one. Once satisfied, the
     /// sequence stays satisfied. Its state is tracked in a [`Progress`].
     Then(Vec<Predicate>),
-    /// The predicate holds, and didn't before the last event.
+    /// The predicate holds, and didn't before the last event. A fault without a count does so each time it's injected.
     Becomes(Box<Predicate>),
     /// The last event increased the observable with this name, which is a count.
     Increases(String),

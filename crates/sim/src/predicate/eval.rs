@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 use faultline_model::{Duration, Observable, Offset};
 use serde::Serialize;
 
-use super::{CompareOp, Predicate};
+use super::{CompareOp, CountRange, Predicate};
 use crate::{
     ActionCounts, AnyWorld, InFlightMessage, NodeView, Operation, Status, Tree, VerdictView, WorldView,
 };
@@ -273,7 +273,12 @@ impl Progress {
                 }
                 return;
             }
-            Predicate::Becomes(_) => u32::from(holds(0)),
+            Predicate::Becomes(part) => match &**part {
+                Predicate::Fault { verb, amount: CountRange::AT_LEAST_ONE } => {
+                    intervention_count(moment.counts, verb)
+                }
+                _ => u32::from(holds(0)),
+            },
             Predicate::Increases(name) => moment.count(name).unwrap_or_default(),
             _ => return,
         };

@@ -159,6 +159,20 @@ fn checklist_keeps_completed_steps_and_waits_with_later_ones() {
 }
 
 #[test]
+fn fault_becomes_true_each_time() {
+    let (goal, mut run) = (goal(r#"{"becomes": {"fault": "crash"}}"#), lamps());
+    let mut progress = Progress::new(&goal);
+    let is_met = ["cut A->B", "crash A", "restart A", "crash A"].map(|line| {
+        perform(&mut run, line).unwrap();
+        let counts = ActionCounts::at_cursor(&run);
+        let moment = Moment::new(run.world(), &counts);
+        progress.observe(&goal, &moment);
+        goal.is_met(&moment, &progress)
+    });
+    assert_eq!(is_met, [false, true, false, true]);
+}
+
+#[test]
 fn cut_holds_until_the_link_heals() {
     let (goal, mut run, counts) = (goal(r#"{"cut": ["B", "A"]}"#), lamps(), ActionCounts::default());
     let is_met = ["cut A->B", "heal all"].map(|line| {
