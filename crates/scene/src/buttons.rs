@@ -47,7 +47,8 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: 
         let labeled =
             Rect::around(Point::default(), (FONT.width(label) + 14.0).max(BUTTON_SIZE), BUTTON_SIZE);
         // On a crowded stage, the Partition button is only its icon.
-        let has_label = is_heal || nearest_free(area.center(), labeled, area, obstacles, &|_| 0.0).is_some();
+        let anywhere = |bounds| nearest_free(area.center(), bounds, area, obstacles, &|_| 0.0);
+        let has_label = is_heal || anywhere(labeled).is_some();
         let bounds =
             if has_label { labeled } else { Rect::around(Point::default(), BUTTON_SIZE, BUTTON_SIZE) };
         let pen = draw_button(bounds, is_heal, has_label.then_some(label));
@@ -74,7 +75,8 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: 
         let free = |obstacles: &[Rect]| nearest_free(home, bounds, area, obstacles, &stray);
         let off_wires = if is_heal { with_cuttable_wires(layout, scene, &reserved) } else { None };
         let at = off_wires.and_then(|it| free(&it)).or_else(|| free(&reserved)).or_else(|| free(obstacles));
-        let at = at.unwrap_or(bounds.shifted(home).kept_inside(area).center());
+        // The search tries a grid around its start, so the one from `home` can miss a narrow gap.
+        let at = at.or_else(|| anywhere(bounds)).unwrap_or(bounds.shifted(home).kept_inside(area).center());
         obstacles.push(bounds.shifted(at));
         items.push(item(handle, at, bounds, pen, label.to_owned()));
     }
