@@ -100,7 +100,7 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
         let faults = budget.get().filter(|faults| !faults.is_empty())?.into_iter();
         let faults =
             faults.map(|(text, is_spent)| view! { " "<b class:spent=is_spent>{text}</b> }).collect_view();
-        Some(view! { <p class="budget">{tr!("You have")}{faults}</p> })
+        Some(view! { <p class="budget">{tr!("Left:")}{faults}</p> })
     };
     let dead_end = move || {
         let back = move |event| {

@@ -170,6 +170,9 @@ impl Offer<'_> {
             (None, _) if self.has(Gesture::Partition) => {
                 tr!("Swipe between the machines to partition the network")
             }
+            (None, _) if self.moves.iter().any(|it| matches!(it.gesture, Gesture::Cut(..))) => {
+                tr!("Tap a wire to cut it")
+            }
             (None, _) => tr!("Tap a message, a bubble or a button"),
         };
         text.to_owned()
