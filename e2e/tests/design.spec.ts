@@ -111,13 +111,13 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   await drag(page, button(page, 'users, clients'), button(page, 'orders, database'));
   await expect(button(page, 'Call from users to orders')).toHaveAttribute('aria-pressed', 'true');
   await expect.poll(() => seconds(page)).toBe(0);
-  await page.keyboard.press('Control+z');
+  await page.keyboard.press('ControlOrMeta+z');
   await expect(button(page, 'Call from users to orders')).toHaveCount(0);
 
   // Even a draft with an error survives a reload.
   await page.getByRole('tab', { name: 'YAML' }).click();
   await page.getByRole('textbox', { name: 'System file' }).click();
-  await page.keyboard.press('Control+Home');
+  await page.keyboard.press('ControlOrMeta+Home');
   await page.keyboard.insertText('# Mine\nzones: 3\n');
   await expect(page.locator('.cm-lintRange-error')).toHaveText('zones: 3');
   const broken = await draft(page);

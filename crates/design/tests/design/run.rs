@@ -92,6 +92,19 @@ fn retries_are_blamed_only_if_the_bottleneck_could_keep_up_without_them() {
 }
 
 #[test]
+fn an_outage_has_a_failed_request_to_show_even_between_samples() {
+    let mut run = Run::new(
+        "clients: { users: { rate: 30, calls: [{ to: db }] } }\ndatabases: { db: { errors: 100% } }",
+    );
+    run.after(None, 2);
+    let age_ms = |_| {
+        let snapshot = run.after(None, 1).snapshot;
+        snapshot.now.0 as f64 / 1_000.0 - snapshot.components["db"].failure.as_ref().unwrap().start_ms
+    };
+    assert!((0..60).map(age_ms).fold(0.0, f64::max) > 4_000.0, "the run should have a gap between samples");
+}
+
+#[test]
 fn a_failed_request_is_shown_where_it_failed_and_holds_still() {
     let (mut run, mut mark) = (Run::new(SHOP), FailureMark::default());
     let mut step = |command: Option<Command>, seconds, speed, is_pointed_at| {

@@ -76,12 +76,17 @@ impl Traces {
         evict(kept, KEPT_PER_OUTCOME, &mut self.by_request);
     }
 
-    /// Returns the requests that failed within `period` of `now`, latest first. One that has only just failed is left
-    /// out, unless it's the next to be evicted.
-    pub fn recent_failures(&self, now: Time, period: Duration) -> impl Iterator<Item = &Trace> {
+    /// Returns the requests that failed within their failure's `period` of `now`, latest first. One that has only just
+    /// failed is left out, unless it's the next to be evicted.
+    pub fn recent_failures(
+        &self,
+        now: Time,
+        period: impl Fn(Failure) -> Duration,
+    ) -> impl Iterator<Item = &Trace> {
         self.finished().take(self.failed.len()).enumerate().filter_map(move |(index, trace)| {
             let age = now.since(trace.context.started + trace.elapsed);
-            (age <= period && (age >= SETTLING || index + 1 == KEPT_PER_OUTCOME)).then_some(trace)
+            (age <= period(trace.failure?) && (age >= SETTLING || index + 1 == KEPT_PER_OUTCOME))
+                .then_some(trace)
         })
     }
 

@@ -17,6 +17,8 @@ use crate::{Difference, Node, System};
 
 /// The time for which a failed request stays in snapshots.
 const FAILURE_PERIOD: Duration = Duration::secs(3);
+/// The same while other requests keep failing in that way. Sampling is random, so the next trace can be long in coming.
+const ONGOING_FAILURE_PERIOD: Duration = Duration::secs(30);
 
 /// The state of a live run, with figures that cover its last two whole seconds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -123,7 +125,7 @@ pub struct ComponentState {
     pub rejected: f64,
     /// The number of requests that wait for its calls.
     pub pending: u32,
-    /// The latest sampled request that failed here in the last few seconds.
+    /// The latest sampled request that failed here, if it did so just now or others still fail like it.
     pub failure: Option<Trace>,
     /// The share of its cores or of its workers that is in use, whichever is higher.
     pub utilization: Option<f64>,
@@ -294,7 +296,11 @@ impl Live {
             let now = tick.unwrap_or_else(|| Rc::new(Totals::new(global)));
             let (earlier, audit) = (&*state.marks[0], &global.ghost.audit);
             let usage: Vec<Usage> = now.usage.iter().zip(&earlier.usage).map(|(a, b)| a.since(b)).collect();
-            let failures = global.ghost.traces.recent_failures(global.now, FAILURE_PERIOD);
+            let period = |failure: Failure| {
+                let is_ongoing = now.failures.get(&failure) > earlier.failures.get(&failure);
+                if is_ongoing { ONGOING_FAILURE_PERIOD } else { FAILURE_PERIOD }
+            };
+            let failures = global.ghost.traces.recent_failures(global.now, period);
             let failures: Vec<Trace> = failures.map(|trace| Trace::new(trace, system)).collect();
             let describe = |component: &Component| ComponentState {
                 served: now.rate(earlier, |totals| totals.served(component)),
