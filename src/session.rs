@@ -41,7 +41,7 @@ mod startup;
 mod view_mode;
 
 pub use self::controller::{Controller, Flow, StepDirection, use_controller};
-pub use self::editor::{RunEditor, use_editor};
+pub use self::editor::{RunEditor, changed_run_notice, replay, use_editor};
 pub use self::error::SessionError;
 pub use self::lesson::{AnswerStatus, CurrentLesson, GoalStatus, LessonStatus, use_current_lesson};
 pub use self::lost_messages::{LostMessage, flight_fraction};

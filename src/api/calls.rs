@@ -172,7 +172,7 @@ async fn load(page: Page, argument: &JsValue) -> ApiResult {
         let ScenarioObject { protocol, nodes, params, seed } = options;
         let scenario =
             Scenario { protocol, lesson: None, nodes, seed, overrides: params.into_iter().collect() };
-        divert_code(&crate::platform::worker::empty_run(scenario.clone()))?;
+        divert_code(&Run::new(scenario.clone()))?;
         fetch_protocol(&scenario.protocol).await?;
         page.editor.load(scenario).map_err(to_message)?;
     }

@@ -292,7 +292,7 @@ impl PageUrl {
 
 /// Returns the run in serializable form, unless it's too long to be opened from a link or a file.
 pub fn shareable_run(run: CurrentRun) -> Option<Run> {
-    run.with_timeline(Timeline::to_run)
+    run.with_timeline(Timeline::to_shared_run)
         .filter(|run| run.length <= Run::MAX_EVENTS && run.interventions.len() <= Run::MAX_INTERVENTIONS)
 }
 

@@ -64,8 +64,7 @@ impl RunEditor {
 
     /// Restores a saved run, including its cursor position.
     pub fn restore(self, run: &Run) -> Result<(), SessionError> {
-        let world = catalog::build(&run.scenario)?;
-        self.open(Timeline::restore(run, world).map_err(|error| SessionError(error.to_string()))?);
+        self.open(replay(run)?);
         Ok(())
     }
 
@@ -174,4 +173,19 @@ impl RunEditor {
     pub fn relabel(self) {
         self.publisher.publish();
     }
+}
+
+/// Replays a run whose protocol has been fetched, and shows a notice if that isn't the run that was shared.
+pub fn replay(run: &Run) -> Result<Timeline, SessionError> {
+    let world = catalog::build(&run.scenario)?;
+    let timeline = Timeline::restore(run, world).map_err(|error| SessionError(error.to_string()))?;
+    if timeline.differs_from(run) {
+        notify(Severity::Warning, changed_run_notice());
+    }
+    Ok(timeline)
+}
+
+/// Returns the notice for a link whose digest differs from that of its replay.
+pub fn changed_run_notice() -> &'static str {
+    tr!("This link was made with another version of Faultline, so its run differs from the original.")
 }

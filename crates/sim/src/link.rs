@@ -4,6 +4,8 @@
 //! body, a deflated postcard record. Interventions are stored in three columns, with event numbers, times
 //! and message IDs delta-encoded for better compression. New [`Action`] variants must be added at the end
 //! of the enum because postcard encodes variants by index.
+//!
+//! The record may be followed by the plan, and that by the run's digest in eight little-endian bytes.
 
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -127,9 +129,11 @@ pub fn encode(run: &Run) -> String {
             .collect(),
     };
     let mut payload = postcard::to_allocvec(&columns).expect("serializing to a Vec can't fail");
-    // The plan is an optional trailer, so links without one keep their original format.
-    if !run.plan.is_empty() {
+    if !run.plan.is_empty() || run.digest.is_some() {
         payload.extend(postcard::to_allocvec(&plan_records(run)).expect("serializing to a Vec can't fail"));
+    }
+    if let Some(digest) = run.digest {
+        payload.extend_from_slice(&digest.to_le_bytes());
     }
     let body = deflate(&payload);
     let mut bytes = vec![ENCODING_VERSION];
@@ -177,7 +181,9 @@ fn decode_body(body: &[u8]) -> Result<Run, LinkError> {
     if !rest.is_empty() {
         let (plan, rest) = postcard::take_from_bytes::<Vec<PlanRecord>>(rest)
             .map_err(|_| LinkError::Damaged(tr!("it has trailing data")))?;
-        if !rest.is_empty() || plan.is_empty() {
+        run.digest = rest.try_into().ok().map(u64::from_le_bytes);
+        let ends_with_plan = rest.is_empty() && !plan.is_empty();
+        if run.digest.is_none() && !ends_with_plan {
             return Err(LinkError::Damaged(tr!("it has trailing data")));
         }
         run.plan = plan
@@ -216,7 +222,7 @@ impl Columns {
         };
         let length = self.cursor.checked_add(self.events_after_cursor)?;
         let (version, cursor) = (self.version, self.cursor);
-        Some(Run { version, scenario, interventions, cursor, length, plan: vec![] })
+        Some(Run { version, scenario, interventions, cursor, length, plan: vec![], digest: None })
     }
 }
 

@@ -62,6 +62,10 @@ pub struct Run {
     /// The plan, in time order. Performed entries also appear in `interventions`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub plan: Vec<PlanLine>,
+    /// The digest of the whole trace when the run was shared, which shows whether this build replays it in the same
+    /// way. Only a link has one, because a [`RunFile`](crate::RunFile) has digests of its own.
+    #[serde(skip)]
+    pub digest: Option<u64>,
 }
 
 /// An error from validating a run.
@@ -132,9 +136,15 @@ impl Run {
     /// The maximum time or duration, in microseconds. Ten years is small enough that sums cannot overflow.
     pub const MAX_MICROS: u64 = 10 * 365 * 86_400 * 1_000_000;
 
+    /// Returns the run of `scenario` in which nothing has happened yet.
+    pub fn new(scenario: Scenario) -> Run {
+        let (interventions, plan) = (vec![], vec![]);
+        Run { version: Run::VERSION, scenario, interventions, cursor: 0, length: 0, plan, digest: None }
+    }
+
     /// Discards everything after the cursor, so that the run ends there.
     pub fn truncate_at_cursor(&mut self) {
-        self.length = self.cursor;
+        (self.length, self.digest) = (self.cursor, None);
         self.interventions.retain(|intervention| intervention.after < self.length);
     }
 

@@ -3,11 +3,15 @@
 
 use faultline_sim::{Run, Scenario, link};
 
-use crate::SLUG;
+use crate::{SLUG, Simulation, System};
 
 const SYSTEM: &str = "system";
 const BASELINE: &str = "baseline";
 const BASELINE_NAME: &str = "baseline-name";
+const DIGEST: &str = "digest";
+
+/// The number of events that a link's digest covers. The editor's run has no end, and the page waits for these.
+const DIGEST_EVENTS: u32 = 20_000;
 
 /// A system file with its seed, and the file that it's compared with. The files are untrusted text, with their comments.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,25 +41,33 @@ impl SharedDesign {
             overrides.push((BASELINE.to_owned(), text));
             overrides.extend(name.map(|name| (BASELINE_NAME.to_owned(), name)));
         }
+        overrides.extend(self.digest().map(|digest| (DIGEST.to_owned(), digest)));
         let scenario =
             Scenario { protocol: SLUG.to_owned(), lesson: None, nodes: 0, seed: self.seed, overrides };
-        let run = Run {
-            version: Run::VERSION,
-            scenario,
-            interventions: vec![],
-            cursor: 0,
-            length: 0,
-            plan: vec![],
-        };
+        let run = Run::new(scenario);
         run.validate().ok()?;
         Some(link::encode(&run)).filter(|text| text.len() <= link::MAX_LINK_BYTES)
     }
 
     /// Returns the design in a decoded link, or `None` if the link is to something else.
     pub fn from_run(run: &Run) -> Option<SharedDesign> {
-        let find =
-            |key| run.scenario.overrides.iter().find(|(name, _)| name == key).map(|(_, text)| text.clone());
-        let baseline = find(BASELINE).map(|text| Baseline { text, name: find(BASELINE_NAME) });
-        Some(SharedDesign { text: find(SYSTEM)?, seed: run.scenario.seed, baseline })
+        let baseline = find(run, BASELINE).map(|text| Baseline { text, name: find(run, BASELINE_NAME) });
+        Some(SharedDesign { text: find(run, SYSTEM)?, seed: run.scenario.seed, baseline })
     }
+
+    /// Returns `true` if the design starts to run differently than it did when its link, `run`, was made.
+    pub fn differs_from(&self, run: &Run) -> bool {
+        find(run, DIGEST).is_some_and(|shared| self.digest().is_some_and(|digest| digest != shared))
+    }
+
+    /// Returns the digest of the first [`DIGEST_EVENTS`] events, or `None` if the file is invalid.
+    fn digest(&self) -> Option<String> {
+        let mut simulation = Simulation::new(&System::parse(&self.text).ok()?, self.seed);
+        simulation.advance(DIGEST_EVENTS);
+        Some(format!("{:016x}", simulation.digest()))
+    }
+}
+
+fn find(run: &Run, key: &str) -> Option<String> {
+    run.scenario.overrides.iter().find(|(name, _)| name == key).map(|(_, text)| text.clone())
 }

@@ -131,6 +131,11 @@ impl Simulation {
         self.world.observe(|state| state.now.0 as f64 / state.params.system.file.duration.0.0 as f64).min(1.0)
     }
 
+    /// Returns the digest of the events so far.
+    pub(crate) fn digest(&self) -> u64 {
+        self.world.digest()
+    }
+
     /// Runs about `events` more events. Returns the report if the run has ended or reached a limit.
     pub fn advance(&mut self, events: u32) -> Option<Report> {
         for _ in 0..events.div_ceil(BATCH) {

@@ -20,7 +20,7 @@ use super::state::{Opening, Page, Panel, Tab};
 use crate::platform::draft::WorkKey;
 use crate::platform::location::query_parameter;
 use crate::platform::page_url::{PageKind, PageUrl};
-use crate::session::Feature;
+use crate::session::{Feature, changed_run_notice};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
 
@@ -63,6 +63,9 @@ fn read_link(url: &PageUrl) -> (Option<SharedDesign>, Vec<String>) {
     let (linked, mut warnings) = (url.startup.run.as_ref().map(SharedDesign::from_run), url.warnings.clone());
     match &linked {
         Some(None) => warnings.push(tr!("This link doesn’t contain a system.").to_owned()),
+        Some(Some(design)) if url.startup.run.iter().any(|run| design.differs_from(run)) => {
+            warnings.push(changed_run_notice().to_owned());
+        }
         Some(Some(design)) => warnings.extend(System::parse(&design.text).err().map(|error| {
             tr!("The system in this link can’t run: {reason}.", reason = error.message.replace('`', ""))
         })),
@@ -108,9 +111,10 @@ fn follow_fragment(page: Page, compare: Compare) {
             match read_link(&PageUrl::current().await) {
                 // A page that starts from a link shows its text without making that the draft.
                 (Some(design), _) if System::parse(&design.text).is_err() => _ = window().location().reload(),
-                (Some(SharedDesign { text, seed, baseline }), _) => {
+                (Some(SharedDesign { text, seed, baseline }), mut sentences) => {
                     page.seed.set(seed);
-                    page.open(&text, tr!("Opened the link. Undo brings your draft back.").to_owned());
+                    sentences.insert(0, tr!("Opened the link. Undo brings your draft back.").to_owned());
+                    page.open(&text, sentences.join(" "));
                     compare.show(baseline);
                 }
                 (None, warnings) if !warnings.is_empty() => page.notify(warnings.join(" ")),

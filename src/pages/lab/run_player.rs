@@ -12,7 +12,7 @@ use faultline_scene::{Arrangement, Banner, Casting, Overlay, Requirements, Targe
 use faultline_sim::{EventKind, InFlightMessage, Loss, Run, Timeline, VerdictView};
 
 use crate::platform::exchange::use_exchange;
-use crate::platform::worker::{LabError, LabWorker, empty_run, interpreter};
+use crate::platform::worker::{LabError, LabWorker, interpreter};
 use crate::session::{
     CurrentRun, Feature, Flow, Navigator, Playback, RunEditor, SessionError, Speed, StageSetup, ViewMode,
     flight_fraction, use_controller, use_editor, use_navigator, use_playback, use_restrictions, use_run,
@@ -197,7 +197,7 @@ impl RunPlayer {
         self.with_interpreter(move || {
             match judge::example(&exercise, &source, variant) {
                 Some(example) => self.play(JudgedRun::Passing(Rc::new(example)))?,
-                None => self.restore(&empty_run(exercise.scenario(&source)))?,
+                None => self.restore(&Run::new(exercise.scenario(&source)))?,
             }
             announce(tr!("Your code survived every stage."));
             Ok(())

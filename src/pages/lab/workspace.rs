@@ -13,7 +13,7 @@ use super::panels::Panel;
 use super::run_player::RunPlayer;
 use crate::platform::draft::{Draft, WorkKey};
 use crate::platform::location::query_parameter;
-use crate::platform::worker::{LabError, LabWorker, empty_run};
+use crate::platform::worker::{LabError, LabWorker};
 use crate::session::{
     CurrentRun, Feature, Playback, Restrictions, use_playback, use_restrictions, use_run, use_view_mode,
 };
@@ -227,7 +227,7 @@ impl Workspace {
     }
 
     fn new_run(self) -> Run {
-        empty_run(
+        Run::new(
             self.exercise.with_untracked(|exercise| exercise.scenario(&self.editor.text().get_untracked())),
         )
     }

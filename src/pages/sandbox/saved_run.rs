@@ -134,6 +134,7 @@ impl SavedBranch {
                 cursor: 0,
                 length: interventions.last().map_or(0, |last| last.after + 1),
                 plan: if view.current { timeline.to_run().plan } else { vec![] },
+                digest: None,
             };
             if self.run.as_ref() != Some(&run) {
                 (self.link, self.run) = (link::encode(&run), Some(run));

@@ -8,6 +8,7 @@ use faultline_sim::{Run, Timeline};
 use super::Exchange;
 use crate::platform::lab::needs_consent;
 use crate::platform::page_url::PageUrl;
+use crate::session;
 use crate::ui::*;
 
 chunk! { api: fn fragment_opener() -> fn(Exchange) { open_fragment } }
@@ -28,6 +29,7 @@ fn open_fragment(exchange: Exchange) {
     let is_run = window().location().hash().is_ok_and(|hash| hash.starts_with("#s="));
     let Some(host) = exchange.host.filter(|_| is_run) else { return };
     let job = exchange.start_job();
+    dismiss_notice(session::changed_run_notice());
     leptos::task::spawn_local(async move {
         let PageUrl { startup, step, mut warnings, .. } = PageUrl::current().await;
         // The code lab watches the fragment for its own runs.
@@ -50,6 +52,5 @@ fn open_fragment(exchange: Exchange) {
 
 async fn replay(run: &Run) -> Result<Timeline, String> {
     catalog::fetch(&run.scenario.protocol).await.map_err(|error| error.to_string())?;
-    let world = catalog::build(&run.scenario).map_err(|error| error.to_string())?;
-    Timeline::restore(run, world).map_err(|error| error.to_string())
+    session::replay(run).map_err(|error| error.0)
 }

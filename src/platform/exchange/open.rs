@@ -13,6 +13,7 @@ use super::replay::{Replay, ReplayStatus, scenario_for_script};
 use super::run_file::{APP_VERSION, protocol_version};
 use super::{Exchange, ExchangeStatus, handoff, json, yield_to_browser};
 use crate::platform::lab::{ask_for_consent, needs_consent};
+use crate::session::changed_run_notice;
 use crate::ui::*;
 
 /// The number of events to replay before yielding to the browser.
@@ -112,9 +113,9 @@ impl Exchange {
             handoff::send(self, &scenario, name, &source)?;
             return Ok(None);
         }
-        let (mut replay, file) = match content {
-            FileContent::Run(run, file) => (Replay::from_run(&run)?, file),
-            FileContent::Script(script, scenario) => (Replay::from_script(script, scenario)?, None),
+        let (mut replay, run, file) = match content {
+            FileContent::Run(run, file) => (Replay::from_run(&run)?, Some(run), file),
+            FileContent::Script(script, scenario) => (Replay::from_script(script, scenario)?, None, None),
         };
         let mut stop_reason = None;
         loop {
@@ -140,7 +141,10 @@ impl Exchange {
         if self.is_canceled(job) {
             return Ok(None);
         }
-        let summary = summarize(name, &timeline, stop_reason.as_deref(), &differences);
+        let mut summary = summarize(name, &timeline, stop_reason.as_deref(), &differences);
+        if run.is_some_and(|run| timeline.differs_from(&run)) {
+            summary = (true, format!("{} {}", summary.1, changed_run_notice()));
+        }
         self.replace_run(timeline, source.screen());
         Ok(Some(summary))
     }

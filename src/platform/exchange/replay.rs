@@ -245,6 +245,7 @@ mod tests {
             scenario: Scenario::default(),
             interventions: vec![],
             plan: vec![],
+            digest: None,
             cursor: 0,
             length: 0,
         };

@@ -8,7 +8,7 @@ use faultline_chunk::chunk;
 use faultline_lab::Config;
 use faultline_lab::exercise::Exercise;
 use faultline_lab::judge::{CodeError, Judge, Report};
-use faultline_sim::{Action, AnyWorld, Restorer, Run, Scenario};
+use faultline_sim::{Action, AnyWorld, Restorer, Run};
 use serde::{Deserialize, Serialize};
 
 use super::interpreter;
@@ -60,11 +60,6 @@ impl LabResponse {
     pub(super) fn encode(&self) -> Response {
         serde_json::to_string(self).map_or_else(|error| Response::Failed(error.to_string()), Response::Lab)
     }
-}
-
-/// Returns the run of `scenario` in which nothing has happened yet.
-pub fn empty_run(scenario: Scenario) -> Run {
-    Run { version: Run::VERSION, scenario, interventions: vec![], cursor: 0, length: 0, plan: vec![] }
 }
 
 chunk! { lab: fn load_job(request: String) -> Result<Box<dyn SlicedJob>, String> { new_job(&request) } }
@@ -126,7 +121,8 @@ impl Phase {
                 return Err(LabError::Other(tr!("the run takes too long to replay").to_owned()));
             }
             Phase::Replaying(mut restorer, deadline) => {
-                if restorer.advance(1).map_err(|error| LabError::Other(error.to_string()))? {
+                // If the replay fails, the page's will stop at the same event, and the page says why.
+                if restorer.advance(1).unwrap_or(true) {
                     try_requests(restorer.finish().world().fork().as_mut(), deadline);
                     return Ok(Some(LabResponse::Rehearsed));
                 }

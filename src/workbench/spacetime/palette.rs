@@ -120,6 +120,7 @@ fn replay_in_flight(timeline: &Timeline, cause: u32, msg: MsgId) -> Option<Vec<I
         cursor: cause,
         length: cause,
         plan: vec![],
+        digest: None,
     };
     let replayed = Timeline::restore(&run, world).ok()?;
     let in_flight = replayed.world().stage_view().in_flight;

@@ -107,6 +107,10 @@ fn validate_run(file: String, kind: &'static str, run: &Run) -> FileReport {
         Timeline::restore(run, world).into_diagnostic()
     });
     let (valid, finding) = match replayed {
+        Ok(timeline) if timeline.differs_from(run) => (
+            false,
+            format!("this version replays {} of {} events, with another trace", timeline.len(), run.length),
+        ),
         Ok(timeline) => (true, format!("{} events, trace {}", timeline.len(), timeline.digest_hex())),
         Err(error) => (false, error.to_string()),
     };

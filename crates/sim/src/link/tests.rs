@@ -49,13 +49,14 @@ prop_compose! {
             PlanLine { at: intervention.at, act: "heal all".to_owned(), performed_after }
         }));
         let scenario = Scenario { protocol, lesson, nodes, seed, overrides };
-        Run { version: Run::VERSION, scenario, interventions, cursor: length.saturating_sub(rewind), length, plan }
+        Run { version: Run::VERSION, scenario, interventions, cursor: length.saturating_sub(rewind), length, plan, digest: None }
     }
 }
 
 proptest! {
     #[test]
-    fn link_round_trips(run in run()) {
+    fn link_round_trips(run in run(), digest in any::<Option<u64>>()) {
+        let run = Run { digest, ..run };
         prop_assert_eq!(run.validate(), Ok(()));
         prop_assert_eq!(decode(&encode(&run)), Ok(run));
     }
@@ -149,6 +150,7 @@ fn forty_actions_in_groups(group_size: u32) -> Run {
         cursor: after + 20,
         length: after + 31,
         plan: vec![],
+        digest: None,
     }
 }
 

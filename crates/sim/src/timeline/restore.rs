@@ -114,13 +114,37 @@ impl Timeline {
             cursor: self.cursor(),
             length: self.len(),
             plan: self.plan_lines(),
+            digest: None,
         }
     }
 
+    /// Returns the current branch with its digest, for a link that another build may open.
+    pub fn to_shared_run(&self) -> Run {
+        Run { digest: Some(self.final_digest()), ..self.to_run() }
+    }
+
+    /// Returns `true` if `run` has a digest, and the current branch has another.
+    pub fn differs_from(&self, run: &Run) -> bool {
+        run.digest.is_some_and(|digest| digest != self.final_digest())
+    }
+
+    fn final_digest(&self) -> u64 {
+        self.world_after(self.len()).digest()
+    }
+
     /// Replays a run. `world` must be a fresh world for the run's scenario.
+    ///
+    /// A run with a digest was possible when it was shared, so it's replayed as far as it still is. Use
+    /// [`Timeline::differs_from`] to find out whether the result is the same.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run is too long, if its plan is invalid, or if it has no digest and can't be replayed to its end.
     pub fn restore(run: &Run, world: Box<dyn AnyWorld>) -> Result<Timeline, RestoreError> {
         let mut restorer = Restorer::new(run.clone(), world)?;
-        while !restorer.advance(u32::MAX)? {}
-        Ok(restorer.finish())
+        match restorer.advance(u32::MAX) {
+            Err(error) if run.digest.is_none() => Err(error),
+            _ => Ok(restorer.finish()),
+        }
     }
 }

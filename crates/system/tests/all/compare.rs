@@ -101,6 +101,8 @@ fn a_link_keeps_both_files_and_the_seed() {
     let baseline = Some(Baseline { text: SHOP.to_owned(), name: Some("Producción".to_owned()) });
     let design = SharedDesign { text: format!("# Año\n{SHOP}"), seed: u64::MAX, baseline };
     let run = link::decode(&design.encode().unwrap()).unwrap();
+    assert!(!design.differs_from(&run));
+    assert!(SharedDesign { seed: 1, ..design.clone() }.differs_from(&run));
     assert_eq!(SharedDesign::from_run(&run), Some(design.clone()));
     assert_eq!(SharedDesign { text: "#".repeat(SystemFile::MAX_BYTES + 1), ..design }.encode(), None);
 }
