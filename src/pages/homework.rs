@@ -4,6 +4,7 @@
 //! storage until they download it.
 
 mod editor;
+mod fingerprints;
 mod grader;
 mod grading;
 mod listing;
@@ -95,7 +96,7 @@ fn outcome_class(outcome: Outcome) -> &'static str {
         Outcome::Unsolved => "unsolved",
         Outcome::Missing => "missing",
         Outcome::Rejected => "rejected",
-        Outcome::Ungraded => "ungraded",
+        Outcome::Ungraded | Outcome::NotGraded => "ungraded",
         Outcome::Unassigned => "unassigned",
     }
 }
@@ -107,6 +108,7 @@ fn outcome_label(outcome: Outcome) -> &'static str {
         Outcome::Missing => tr!("Not started"),
         Outcome::Rejected => tr!("Rejected"),
         Outcome::Ungraded => tr!("Not checked"),
+        Outcome::NotGraded => tr!("Not graded"),
         Outcome::Unassigned => tr!("Not assigned"),
     }
 }

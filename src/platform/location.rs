@@ -1,10 +1,25 @@
-//! Reads the page's ID and single query parameters. [`crate::platform::page_url`] parses the ones that all pages share.
+//! Reads the page's ID, its build and single query parameters. [`crate::platform::page_url`] parses the ones that all pages share.
 
 use crate::ui::*;
 
 /// Returns the document's `data-page` attribute.
 pub fn page_id() -> String {
     document().document_element().and_then(|html| html.get_attribute("data-page")).unwrap_or_default()
+}
+
+/// Returns the name of the site's build, such as `0.1.0+9d9076a2`.
+pub fn build_name() -> String {
+    metadata("build").unwrap_or_else(|| env!("CARGO_PKG_VERSION").to_owned())
+}
+
+/// Returns the URL of the repository that the site was built from, if the build knew it.
+pub fn repository_url() -> Option<String> {
+    metadata("repository")
+}
+
+/// Reads a `<meta>` element. If these values were compiled in, every commit would rebuild the app.
+fn metadata(name: &str) -> Option<String> {
+    document().query_selector(&format!("meta[name={name}]")).ok()??.get_attribute("content")
 }
 
 /// Returns `true` on the page of one of the campaign's puzzles, as opposed to homework or someone's own file.

@@ -22,8 +22,8 @@ mod server;
 mod simulate;
 
 pub use client::{WorkerTask, compile_lesson, start_experiment, start_search};
-pub use grading::PuzzleWorker;
-pub use lab::{LabError, empty_run};
+pub use grading::{PuzzleWorker, fetch_puzzle, start_fingerprinting};
+pub use lab::LabError;
 pub use lab_client::LabWorker;
 pub use live::LiveWorker;
 pub use message::{

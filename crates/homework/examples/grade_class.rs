@@ -31,7 +31,7 @@ fn main() -> Result<(), Box<dyn Error>> {
                 move_keys(&puzzle.steps[0].goals[0].solution).into_iter().map(str::to_owned).collect();
             answers.insert(item.clone(), Answer::from_moves(&student, puzzle, moves));
         }
-        let submission = Submission { student, assignment: assignment.clone(), answers };
+        let submission = Submission::new(student, assignment.clone(), answers);
         files.push((submission.file_name(), submission.to_json()));
     }
 

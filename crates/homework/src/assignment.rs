@@ -9,7 +9,7 @@ use faultline_i18n::tr;
 use serde::{Deserialize, Serialize};
 
 pub use self::item::Item;
-use crate::{StudentId, stable_hash};
+use crate::{Build, Fingerprints, ItemSource, StudentId, stable_hash};
 
 /// An invalid assignment or link. The message is a clause.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -91,6 +91,8 @@ pub struct Assignment {
     title: String,
     items: Vec<Item>,
     options: Options,
+    #[serde(skip_serializing_if = "Build::is_unknown")]
+    build: Build,
 }
 
 #[derive(Deserialize)]
@@ -99,12 +101,16 @@ struct Unvalidated {
     items: Vec<Item>,
     #[serde(default)]
     options: Options,
+    #[serde(default)]
+    build: Build,
 }
 
 impl TryFrom<Unvalidated> for Assignment {
     type Error = AssignmentError;
-    fn try_from(Unvalidated { title, items, options }: Unvalidated) -> Result<Assignment, AssignmentError> {
-        Assignment::with_options(&title, items, options)
+    fn try_from(
+        Unvalidated { title, items, options, build }: Unvalidated,
+    ) -> Result<Assignment, AssignmentError> {
+        Ok(Assignment::with_options(&title, items, options)?.made_with(build))
     }
 }
 
@@ -177,7 +183,29 @@ impl Assignment {
         }
         let draw = draw.filter(|count| *count < items.len());
         let options = Options { draw, weights, instructions, due, hides_hints, files };
-        Ok(Assignment { title: title.to_owned(), items, options })
+        Ok(Assignment { title: title.to_owned(), items, options, build: Build::default() })
+    }
+
+    /// Records the build that the assignment is made with. The fingerprints of other items are dropped.
+    #[must_use]
+    pub fn made_with(self, mut build: Build) -> Assignment {
+        build.fingerprints.retain(|item, _| self.items.contains(item));
+        Assignment { build: if build.is_unknown() { Build::default() } else { build }, ..self }
+    }
+
+    /// Returns the build that the assignment was made with. Its fingerprints are those of the items in English.
+    pub fn build(&self) -> &Build {
+        &self.build
+    }
+
+    /// Returns `true` if an item is known to have another fingerprint now than when the assignment was made.
+    pub fn has_changed(&self, item: &Item, current: &Fingerprints) -> bool {
+        self.build.differs(&self.source(item, ""), current)
+    }
+
+    /// Returns the source of an item in `language`, which is empty for English.
+    pub fn source(&self, item: &Item, language: &str) -> ItemSource {
+        ItemSource::new(item, self.file(item), language)
     }
 
     /// Returns the title that students see.
@@ -235,7 +263,7 @@ impl Assignment {
         if self.allows_hints() { Hints::On } else { Hints::Off }
     }
 
-    /// Returns everything that affects a grade, which leaves out the due date, the instructions and the items' order.
+    /// Returns the teacher's choices that affect a grade, which leaves out the due date, the instructions and the items' order.
     pub(crate) fn graded_parts(&self) -> impl Ord {
         let Options { draw, weights, hides_hints, files, instructions: _, due: _ } = &self.options;
         (&self.title, BTreeSet::from_iter(&self.items), draw, weights, hides_hints, files)

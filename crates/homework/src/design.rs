@@ -3,14 +3,29 @@
 use faultline_i18n::{tr, trn};
 use faultline_system::{Judgment, Problem, SharedDesign, System};
 
-use crate::{Mark, Outcome, Task};
+use crate::{Fingerprint, Item, Mark, Outcome, Task};
+
+fn load_problem(item: &Item) -> Result<Problem, String> {
+    Problem::find(item.slug())
+        .ok_or_else(|| tr!("this version of Faultline has no such design problem").to_owned())
+}
+
+/// Returns the fingerprint of a design problem; see [`Problem::fingerprint`].
+///
+/// # Errors
+///
+/// Fails with a clause if there is no such problem.
+pub fn design_fingerprint(item: &Item) -> Result<Fingerprint, String> {
+    Ok(Fingerprint::of(&load_problem(item)?.fingerprint()))
+}
 
 /// Judges a student's untrusted system file on this thread. The judge limits its machines and its events.
 ///
 /// Designs aren't compared with classmates', because two honest answers can be the same few settings.
 pub fn grade_design(task: &Task) -> Mark {
-    let Some(problem) = Problem::find(task.item.slug()) else {
-        return Mark::ungraded(&tr!("this version of Faultline has no such design problem"));
+    let problem = match load_problem(&task.item) {
+        Ok(problem) => problem,
+        Err(reason) => return Mark::ungraded(&reason),
     };
     let text = &task.answer.code;
     let (mark, seed) = match System::parse(text).and_then(|design| problem.judge(&design)) {

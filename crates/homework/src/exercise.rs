@@ -1,19 +1,20 @@
 //! Grading code lab exercises by judging the submitted code again.
 
 use faultline_i18n::{tr, trn};
-use faultline_lab::exercise::{Builtin, Exercise, builtin, reference_solutions};
+use faultline_lab::exercise::{BUILTINS, Builtin, Exercise, builtin, reference_solutions};
 use faultline_lab::judge::{Report, StageStatus, Verdict, judge};
 use faultline_sim::{Run, link};
 
-use crate::{Fingerprint, Item, Mark, Outcome, Task};
+use crate::similarity::lexemes;
+use crate::{CodeFingerprint, Fingerprint, Item, ItemSource, Mark, Outcome, Task};
 
-/// Returns the exercise that a task is about.
+/// Loads an exercise.
 ///
 /// # Errors
 ///
 /// Fails with a clause if there is no such exercise, or if the teacher's own file is invalid.
-pub fn load_exercise(task: &Task) -> Result<Exercise, String> {
-    let exercise = match (&task.item, &task.file) {
+pub fn load_exercise(source: &ItemSource) -> Result<Exercise, String> {
+    let exercise = match (&source.item, &source.file) {
         (Item::OwnExercise(_), Some(file)) => {
             return Exercise::parse(file).map_err(|error| error.to_string());
         }
@@ -23,9 +24,46 @@ pub fn load_exercise(task: &Task) -> Result<Exercise, String> {
     exercise.ok_or_else(|| tr!("this version of Faultline has no such exercise").to_owned())
 }
 
+/// Returns the fingerprint of an exercise: its cluster, its stages, its code without the comments, and the judge's
+/// behavior. It needs no interpreter.
+///
+/// # Errors
+///
+/// Fails as [`load_exercise`] does.
+pub fn exercise_fingerprint(source: &ItemSource) -> Result<Fingerprint, String> {
+    // The pattern names every field, so that a new one can't be left out.
+    let Exercise {
+        workload,
+        nodes,
+        topology,
+        set,
+        operations,
+        mut stages,
+        starter,
+        invariant,
+        slug: _,
+        title: _,
+        lesson: _,
+        goal: _,
+        text: _,
+        hints: _,
+    } = load_exercise(source)?;
+    for stage in &mut stages {
+        stage.name.clear();
+        stage.search.iter_mut().for_each(|search| search.within = None);
+    }
+    // The judge's behavior is pinned for the built-in exercises. Any of them may reveal a change to another workload.
+    let judge: Vec<&str> = match BUILTINS.iter().find(|it| it.exercise().workload == workload) {
+        Some(builtin) => vec![builtin.digest],
+        None => BUILTINS.iter().map(|builtin| builtin.digest).collect(),
+    };
+    let code = (lexemes(&starter), invariant.as_deref().map(lexemes));
+    Ok(Fingerprint::of(&(workload, nodes, topology, set, operations, stages, code, judge)))
+}
+
 /// Judges a student's code on this thread, which needs a JavaScript interpreter.
 pub fn grade_exercise(task: &Task) -> Mark {
-    let mark = load_exercise(task).and_then(|exercise| {
+    let mark = load_exercise(&task.source()).and_then(|exercise| {
         let run =
             |code| judge(&exercise, code, task.student.lab_variant()).map_err(|error| error.to_string());
         let report = run(&task.answer.code)?;
@@ -77,21 +115,17 @@ pub fn mark_exercise(exercise: &Exercise, task: &Task, report: &Report, starter:
             Mark::new(Outcome::Unsolved, tr!("The code doesn’t load: {message}."))
         }
     };
-    let fingerprint = Fingerprint::new(code, &exercise.starter);
-    let references = reference_solutions().map(|solution| Fingerprint::new(solution, &exercise.starter));
+    let fingerprint = CodeFingerprint::new(code, &exercise.starter);
+    let references = reference_solutions().map(|solution| CodeFingerprint::new(solution, &exercise.starter));
     let reference_match = references.filter_map(|reference| reference.matches(&fingerprint)).max();
     Mark { link: review_link(exercise, task, report), fingerprint, reference_match, ..mark }
 }
 
 fn review_link(exercise: &Exercise, task: &Task, report: &Report) -> Option<String> {
-    let run = report.failure.as_ref().map(|failure| failure.run.clone()).unwrap_or_else(|| Run {
-        version: Run::VERSION,
-        scenario: exercise.scenario(&task.answer.code),
-        interventions: vec![],
-        cursor: 0,
-        length: 0,
-        plan: vec![],
-    });
+    let run = match &report.failure {
+        Some(failure) => Run { digest: u64::from_str_radix(&failure.trace, 16).ok(), ..failure.run.clone() },
+        None => Run::new(exercise.scenario(&task.answer.code)),
+    };
     let author: String = form_urlencoded::byte_serialize(task.student.as_str().as_bytes()).collect();
     let query = format!("student={author}&variant={}&hide=share", report.variant);
     let page = match &task.item {

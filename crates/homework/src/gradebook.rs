@@ -1,13 +1,17 @@
 //! The table of grades for a set of files.
 
+mod versions;
+
 use std::collections::BTreeMap;
 
 use faultline_i18n::{tr, trn};
 use serde::{Deserialize, Serialize};
 
+use crate::puzzle::reject_copy;
 use crate::submission::file_stem;
 use crate::{
-    Answer, Assignment, Hints, Item, Mark, Outcome, StudentId, Submission, archive, csv, round_points,
+    Answer, Assignment, Fingerprints, Hints, Item, ItemSource, Mark, Outcome, StudentId, Submission, archive,
+    csv, round_points,
 };
 
 /// The title of each item, for a teacher to read. An item without one goes by its ID.
@@ -38,12 +42,21 @@ pub struct Task {
     pub answer: Answer,
 }
 
+impl Task {
+    /// Returns the source of the item, in the answer's language.
+    pub fn source(&self) -> ItemSource {
+        ItemSource::new(&self.item, self.file.as_deref(), &self.answer.language)
+    }
+}
+
 /// The most serious problem with a file. Later variants are more serious.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Status {
     /// There is no problem, whatever the score.
     Graded,
+    /// The file says that it was made with another version of an item. That doesn't change the score.
+    OtherVersion,
     /// Some code closely matches a classmate's or a reference solution. That doesn't change the score.
     SimilarCode,
     /// Another file has the same student ID.
@@ -63,6 +76,7 @@ impl Status {
     pub fn name(self) -> &'static str {
         match self {
             Status::Graded => "graded",
+            Status::OtherVersion => "other-version",
             Status::SimilarCode => "similar-code",
             Status::Duplicate => "duplicate",
             Status::OtherAssignment => "other-assignment",
@@ -95,7 +109,7 @@ pub struct Row {
 impl Row {
     /// Returns `true` if the score isn't final, because an answer has no verdict.
     pub fn is_incomplete(&self) -> bool {
-        self.marks.iter().any(|mark| mark.outcome == Outcome::Ungraded)
+        self.marks.iter().any(|mark| mark.outcome.is_undecided())
     }
 
     fn flag(&mut self, status: Status, note: String) {
@@ -121,6 +135,7 @@ pub struct Gradebook {
     entries: Vec<Entry>,
     /// The source that the marks of each own item are for. Another assignment can reuse the item's name.
     marked_files: BTreeMap<Item, String>,
+    fingerprints: Fingerprints,
 }
 
 impl Gradebook {
@@ -134,6 +149,11 @@ impl Gradebook {
         let submission = text.and_then(|text| Submission::parse(&text).map_err(|error| error.to_string()));
         let (marks, matches) = (BTreeMap::new(), BTreeMap::new());
         self.entries.push(Entry { file: name.to_owned(), submission, marks, matches });
+    }
+
+    /// Removes the files and their marks, but keeps the teacher's assignment and the fingerprints.
+    pub fn clear_files(&mut self) {
+        self.entries.clear();
     }
 
     /// Returns the size above which a file with this name isn't worth reading for [`Gradebook::add_upload`].
@@ -176,29 +196,36 @@ impl Gradebook {
             .filter_map(|(row, entry)| Some((row, entry.submission.as_ref().ok()?)))
     }
 
-    /// Returns the mark of an answer, or `None` if there is no answer or it's still to be graded.
+    /// Returns a file's mark for an item, or `None` if there is no answer or it's still to be graded.
     fn mark(&self, index: usize, item: &Item, assignment: &Assignment) -> Option<Mark> {
         let Entry { submission, marks, .. } = &self.entries[index];
         let Submission { student, answers, .. } = submission.as_ref().ok()?;
-        let answer = answers.get(item)?;
-        // This catches a copied file whose ID has been edited. `PuzzleGrader` does the same for puzzles.
-        if !answer.is_by(student) && !item.is_puzzle() {
-            return Some(Mark::new(Outcome::Rejected, tr!("The code was saved under another ID.")));
+        let withheld = self.withheld_mark(item);
+        let Some(answer) = answers.get(item) else { return withheld };
+        // These rejections hold in any version of the item. The first catches a copied file whose ID has been edited.
+        if !answer.is_by(student) {
+            return Some(match item.is_puzzle() {
+                true => reject_copy(item, student, answer),
+                false => Mark::new(Outcome::Rejected, tr!("The code was saved under another ID.")),
+            });
         }
         if answer.hints == Hints::On && !assignment.allows_hints() {
             return Some(Mark::new(Outcome::Rejected, tr!("The work was done under a link with hints on.")));
         }
         let is_current = self.marked_files.get(item).map(String::as_str) == assignment.file(item);
-        marks.get(item).filter(|_| is_current).cloned()
+        withheld.or_else(|| marks.get(item).filter(|_| is_current).cloned())
     }
 
-    /// Returns the answers that have no verdict yet, including those whose grading failed.
+    /// Returns the answers that have no verdict yet, including those whose grading failed. Record the
+    /// [missing fingerprints](Gradebook::missing_fingerprints) first, because the items in a teacher's link wait for them.
     pub fn tasks(&self) -> Vec<Task> {
         let Some(assignment) = self.assignment() else { return vec![] };
         let mut tasks = vec![];
         for (row, Submission { student, answers, .. }) in self.submissions() {
             let is_open = |item: &&Item| {
-                self.mark(row, item, assignment).is_none_or(|mark| mark.outcome == Outcome::Ungraded)
+                let has_verdict =
+                    self.mark(row, item, assignment).is_some_and(|it| !it.outcome.is_undecided());
+                !has_verdict && self.withheld_mark(item).is_none()
             };
             for item in assignment.items_for(student).into_iter().filter(is_open) {
                 let task = |answer: &Answer| Task {
@@ -266,10 +293,13 @@ impl Gradebook {
     /// Flags a file whose ID also appears in another. Of several identical files, the first isn't flagged.
     fn flag_duplicate(&self, index: usize, own: &Submission, row: &mut Row) {
         let namesakes = || self.submissions().filter(|(_, other)| other.student == own.student);
-        if let Some((other, _)) = namesakes().find(|(other, submission)| *other < index && *submission == own)
+        let is_same =
+            |other: &Submission| (&other.assignment, &other.answers) == (&own.assignment, &own.answers);
+        if let Some((other, _)) =
+            namesakes().find(|(other, submission)| *other < index && is_same(submission))
         {
             row.flag(Status::Duplicate, tr!("Identical to {file}.", file = self.entries[other].file));
-        } else if let Some((other, _)) = namesakes().find(|(_, submission)| *submission != own) {
+        } else if let Some((other, _)) = namesakes().find(|(_, submission)| !is_same(submission)) {
             row.flag(
                 Status::Duplicate,
                 tr!("The same ID also handed in {file}.", file = self.entries[other].file),
@@ -311,12 +341,15 @@ impl Gradebook {
                 let source = author.map(|student| tr!("That ID is {student}."));
                 row.flag(Status::Rejected, [note].into_iter().chain(source).collect::<Vec<_>>().join(" "));
             }
-            Outcome::Ungraded => row.flag(Status::Incomplete, note),
+            Outcome::Ungraded | Outcome::NotGraded => row.flag(Status::Incomplete, note),
             _ => {
                 if let Some(note) = self.describe_match(index, item, &mark) {
                     row.flag(Status::SimilarCode, format!("{item}: {note}"));
                 }
             }
+        }
+        if let Some(note) = self.describe_other_version(own, item, assignment) {
+            row.flag(Status::OtherVersion, format!("{item}: {note}"));
         }
         row.score += mark.credit * f64::from(assignment.weight(item));
         row.marks.push(mark);
@@ -351,7 +384,7 @@ impl Gradebook {
         for Row { file, student, status, score, out_of, marks, notes } in self.rows() {
             let points = items.iter().enumerate().map(|(index, item)| match (marks.get(index), assignment) {
                 (Some(mark), Some(it))
-                    if !matches!(mark.outcome, Outcome::Ungraded | Outcome::Unassigned) =>
+                    if !mark.outcome.is_undecided() && mark.outcome != Outcome::Unassigned =>
                 {
                     round_points(mark.credit * f64::from(it.weight(item))).to_string()
                 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::Fingerprint;
+use crate::CodeFingerprint;
 
 /// The verdict on an answer. Only [`Outcome::Solved`] earns full credit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -18,8 +18,17 @@ pub enum Outcome {
     Rejected,
     /// Grading failed or hasn't happened yet, so nothing is known about the answer.
     Ungraded,
+    /// The item has changed since the teacher's link was made, so nobody's answer is graded.
+    NotGraded,
     /// The student didn't draw this item, so it doesn't count, even if the file has an answer.
     Unassigned,
+}
+
+impl Outcome {
+    /// Returns `true` if the item counts, but its points aren't known.
+    pub fn is_undecided(self) -> bool {
+        matches!(self, Outcome::Ungraded | Outcome::NotGraded)
+    }
 }
 
 /// An outcome with its evidence.
@@ -38,13 +47,13 @@ pub struct Mark {
     pub reference_match: Option<usize>,
     /// The code in the form in which it's compared with classmates'. Empty for a puzzle.
     #[serde(skip)]
-    pub fingerprint: Fingerprint,
+    pub fingerprint: CodeFingerprint,
 }
 
 impl Mark {
     /// Creates a mark that has no run to open, with full credit if it's solved and none otherwise.
     pub fn new(outcome: Outcome, reason: impl Into<String>) -> Mark {
-        let (credit, fingerprint) = (f64::from(outcome == Outcome::Solved), Fingerprint::default());
+        let (credit, fingerprint) = (f64::from(outcome == Outcome::Solved), CodeFingerprint::default());
         Mark { outcome, credit, reason: reason.into(), link: None, reference_match: None, fingerprint }
     }
 

@@ -7,10 +7,10 @@ use faultline_course::{DesignTask, Lesson, Settings};
 use faultline_i18n::{tr, trn};
 use faultline_player::moves::{move_keys, move_label, replay_move};
 use faultline_player::prepare::prepare_setup;
-use faultline_player::task::{Gremlin, MAX_POSITIONS, Referee, Ruling};
+use faultline_player::task::{Gremlin, MAX_POSITIONS, Referee, Ruling, behavior_digest};
 use faultline_sim::link::MAX_LINK_BYTES;
 
-use crate::{Answer, Hints, Item, Mark, Outcome, Review, StudentId, stable_hash};
+use crate::{Answer, Fingerprint, Hints, Item, Mark, Outcome, Review, StudentId, stable_hash};
 
 /// One in this many variants is for assignments with hints. Those need fewer, since a hint gives the moves away anyway.
 const HINTED_VARIANT_STRIDE: usize = 3;
@@ -61,22 +61,55 @@ impl PuzzleGrader {
         &self.puzzle
     }
 
+    /// Returns the fingerprint of the puzzle: its starting positions, the moves that it allows, its goal, and its
+    /// [behavior](behavior_digest) under those moves. This plays a few thousand of them.
+    ///
+    /// # Errors
+    ///
+    /// Fails with a clause if the puzzle can't be set up.
+    pub fn fingerprint(&self) -> Result<Fingerprint, String> {
+        let puzzle = &self.puzzle;
+        let behavior = behavior_digest(puzzle).ok_or_else(setup_error)?;
+        let (step, scenario) = (&puzzle.steps[0], puzzle.scenario(&puzzle.settings_at(0)));
+        let variants = puzzle.puzzle.iter().flat_map(|it| &it.variants);
+        let openings: Vec<_> = variants.map(|variant| move_keys(&variant.opening)).collect();
+        let rules = step.turn_rules().map(|rules| (rules.without_wording(), rules.flush));
+        let goal = step.goals.first().map(|goal| &goal.predicate);
+        let defense = puzzle.defense().map(|it| (&it.checksum, Vec::from_iter(it.survivors())));
+        Ok(Fingerprint::of(&(scenario, openings, HINTED_VARIANT_STRIDE, rules, goal, defense, behavior)))
+    }
+
+    /// Records a student's winning moves.
+    pub fn answer(&self, student: &StudentId, hints: Hints, moves: Vec<String>) -> Answer {
+        let mut answer = Answer { hints, ..Answer::from_moves(student, &self.puzzle, moves) };
+        if !answer.language.is_empty() {
+            let referee = Referee::new(&student_puzzle(&self.puzzle, student, hints));
+            answer.choices = referee.and_then(|it| it.encode(answer.moves.iter().map(String::as_str)));
+        }
+        answer
+    }
+
+    /// Returns the answer with the names that its moves have now, if its [choices](Answer::choices) are a win.
+    fn with_current_names(&self, student: &StudentId, answer: &Answer) -> Option<Answer> {
+        let choices = answer.choices.as_ref()?;
+        let moves = Referee::new(&student_puzzle(&self.puzzle, student, answer.hints))?.decode(choices)?;
+        Some(Answer { moves, ..answer.clone() })
+    }
+
     /// Grades an untrusted answer to the student's variant, which must be in the puzzle's language. A defense can take
     /// seconds, so a page should grade it in a worker.
     pub fn grade(&self, item: &Item, student: &StudentId, answer: &Answer) -> Mark {
+        let renamed = self.with_current_names(student, answer);
+        let answer = renamed.as_ref().unwrap_or(answer);
         let mark = match self.puzzle.defense() {
-            _ if !answer.is_by(student) => {
-                Some(Mark::new(Outcome::Rejected, tr!("The answer was saved under another ID.")))
-            }
+            _ if !answer.is_by(student) => return reject_copy(item, student, answer),
             Some(design) => self.grade_defense(design, &answer.moves),
             None => grade_attack(&student_puzzle(&self.puzzle, student, answer.hints), &answer.moves),
         };
         let Some(mark) = mark else {
-            return Mark::ungraded(&tr!("the puzzle’s starting position can’t be set up"));
+            return Mark::ungraded(&setup_error());
         };
-        // A teacher may want to see a rejected answer too.
-        let link = Review { student: student.clone(), item: item.clone(), answer: answer.clone() }.to_link();
-        Mark { link: (link.len() <= MAX_LINK_BYTES).then_some(link), ..mark }
+        Mark { link: review_link(item, student, answer), ..mark }
     }
 
     /// Grades the design with these `values`. Returns `None` if the setup fails.
@@ -87,6 +120,21 @@ impl PuzzleGrader {
         let mut marks = self.design_marks.borrow_mut();
         marks.entry(picks).or_insert_with_key(|picks| search_design(&self.puzzle, design, picks)).clone()
     }
+}
+
+/// Returns the mark for an answer that has another student's tag. A teacher may want to see it all the same.
+pub(crate) fn reject_copy(item: &Item, student: &StudentId, answer: &Answer) -> Mark {
+    let mark = Mark::new(Outcome::Rejected, tr!("The answer was saved under another ID."));
+    Mark { link: review_link(item, student, answer), ..mark }
+}
+
+fn review_link(item: &Item, student: &StudentId, answer: &Answer) -> Option<String> {
+    let link = Review { student: student.clone(), item: item.clone(), answer: answer.clone() }.to_link();
+    (link.len() <= MAX_LINK_BYTES).then_some(link)
+}
+
+fn setup_error() -> &'static str {
+    tr!("the puzzle’s starting position can’t be set up")
 }
 
 /// Replays `moves`. Returns `None` if the setup fails.

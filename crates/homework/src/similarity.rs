@@ -27,20 +27,20 @@ const QUOTES: [char; 3] = ['\'', '"', '`'];
 
 /// The part of a solution that its author wrote, in a form that can be compared.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Fingerprint {
+pub struct CodeFingerprint {
     /// The sorted hashes of the k-grams.
     grams: Vec<u64>,
     /// The hash of the whole code, apart from comments and style.
     verbatim: u64,
 }
 
-impl Fingerprint {
+impl CodeFingerprint {
     /// Creates the fingerprint of `code`, without anything that is also in `starter`.
-    pub(crate) fn new(code: &str, starter: &str) -> Fingerprint {
+    pub(crate) fn new(code: &str, starter: &str) -> CodeFingerprint {
         let lexemes = lexemes(code);
         let (mut own, given) = (grams(&lexemes), grams(&self::lexemes(starter)));
         own.retain(|gram| given.binary_search(gram).is_err());
-        Fingerprint {
+        CodeFingerprint {
             grams: own,
             verbatim: stable_hash(lexemes.into_iter().filter(|it| !IGNORED.contains(it))),
         }
@@ -48,7 +48,7 @@ impl Fingerprint {
 
     /// Returns the percentage of the shorter solution that is in the other, if it's high enough to report. Padding a
     /// copy with unused code doesn't lower it.
-    pub(crate) fn matches(&self, other: &Fingerprint) -> Option<usize> {
+    pub(crate) fn matches(&self, other: &CodeFingerprint) -> Option<usize> {
         let mut pair = [&self.grams, &other.grams];
         pair.sort_by_key(|grams| grams.len());
         let [shorter, longer] = pair;
@@ -75,7 +75,7 @@ fn is_word(c: char) -> bool {
 }
 
 /// Splits code into words, strings and single punctuation marks, without comments.
-fn lexemes(mut code: &str) -> Vec<&str> {
+pub(crate) fn lexemes(mut code: &str) -> Vec<&str> {
     let mut lexemes = vec![];
     while let Some(first) = code.chars().next().filter(|_| lexemes.len() < MAX_TOKENS) {
         let (length, is_kept) = if code.starts_with("//") {
@@ -182,7 +182,7 @@ mod tests {
             code.replace(from, to)
         });
         let starter = builtin.exercise().starter;
-        let [copy, reference] = [&copy, builtin.solution].map(|code| Fingerprint::new(code, &starter));
+        let [copy, reference] = [&copy, builtin.solution].map(|code| CodeFingerprint::new(code, &starter));
         assert_eq!(copy.matches(&reference), Some(100));
     }
 
@@ -193,8 +193,9 @@ mod tests {
         let partial = starter
             .replace("waiting: []", "waiting: [], done: {}")
             .replace(emit, &format!("if (!node.state.done[order]) {emit}\nnode.state.done[order] = true"));
-        let compare =
-            |other: &str| Fingerprint::new(&partial, &starter).matches(&Fingerprint::new(other, &starter));
+        let compare = |other: &str| {
+            CodeFingerprint::new(&partial, &starter).matches(&CodeFingerprint::new(other, &starter))
+        };
         assert_eq!(compare(&format!("// Mine.\n{partial};")), Some(100));
         assert_eq!(compare(&partial.replace("done", "seen")), None);
     }
@@ -205,12 +206,12 @@ mod tests {
         for builtin in BUILTINS {
             let (root, starter) = (env!("CARGO_MANIFEST_DIR"), builtin.exercise().starter);
             let folder = format!("{root}/../../content/exercises/{:02}-{}", builtin.number, builtin.slug);
-            let mut seen: Vec<Fingerprint> = vec![];
+            let mut seen: Vec<CodeFingerprint> = vec![];
             for file in std::fs::read_dir(folder).unwrap().flatten() {
                 // The no-op variant is the reference solution with a few lines added.
                 let name = file.file_name().into_string().unwrap();
                 if name.ends_with(".js") && name != "solution-no-op.js" {
-                    let own = Fingerprint::new(&std::fs::read_to_string(file.path()).unwrap(), &starter);
+                    let own = CodeFingerprint::new(&std::fs::read_to_string(file.path()).unwrap(), &starter);
                     assert!(seen.iter().all(|other| other.matches(&own).is_none()), "{:?}", file.path());
                     count += seen.len();
                     seen.push(own);

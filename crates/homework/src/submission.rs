@@ -6,7 +6,7 @@ use faultline_course::Lesson;
 use faultline_i18n::tr;
 use serde::{Deserialize, Serialize};
 
-use crate::{Assignment, Hints, Item, StudentId};
+use crate::{Assignment, Build, Hints, Item, StudentId};
 
 /// The value of `format`, which tells a submission from other JSON files.
 const FORMAT: &str = "faultline-homework";
@@ -24,6 +24,9 @@ pub struct Answer {
     /// values, so moves replay only against the same one.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub language: String,
+    /// In a translation, the same moves as their indexes among the legal ones, which still replay after it's reworded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub choices: Option<String>,
     /// The JavaScript source, or the system file.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub code: String,
@@ -49,15 +52,6 @@ impl Answer {
     /// Returns `true` if the answer has this student's tag.
     pub fn is_by(&self, student: &StudentId) -> bool {
         self.variant == Some(student.lab_variant())
-    }
-
-    /// Returns the site-relative URL of the puzzle `slug` in this answer's language.
-    pub fn lesson_url(&self, slug: &str) -> String {
-        // The language comes from an untrusted file.
-        match self.language.as_bytes() {
-            [b'a'..=b'z', b'a'..=b'z'] => format!("puzzles/{slug}/lesson.{}.json", self.language),
-            _ => format!("puzzles/{slug}/lesson.json"),
-        }
     }
 }
 
@@ -93,6 +87,10 @@ pub struct Submission {
     pub assignment: Assignment,
     /// The work on each item that the student attempted.
     pub answers: BTreeMap<Item, Answer>,
+    /// The build that checked the answers when the file was saved. Each fingerprint is that of the item in its answer's
+    /// language.
+    #[serde(default)]
+    pub build: Build,
 }
 
 /// The answers in a file, sorted by what continuing from it should do with them.
@@ -119,11 +117,17 @@ struct File<'a> {
     student: &'a StudentId,
     assignment: &'a Assignment,
     answers: &'a BTreeMap<Item, Answer>,
+    build: &'a Build,
 }
 
 impl Submission {
     /// The maximum size of a file, which fits the largest assignment with the longest answers.
     pub const MAX_BYTES: usize = 4 << 20;
+
+    /// Collects answers that no build has checked yet.
+    pub fn new(student: StudentId, assignment: Assignment, answers: BTreeMap<Item, Answer>) -> Submission {
+        Submission { student, assignment, answers, build: Build::default() }
+    }
 
     /// Parses an untrusted file, ignoring unknown fields.
     ///
@@ -152,8 +156,8 @@ impl Submission {
 
     /// Returns the contents of the file.
     pub fn to_json(&self) -> String {
-        let Submission { student, assignment, answers } = self;
-        let file = File { format: FORMAT, version: VERSION, student, assignment, answers };
+        let Submission { student, assignment, answers, build } = self;
+        let file = File { format: FORMAT, version: VERSION, student, assignment, answers, build };
         serde_json::to_string_pretty(&file).expect("items serialize as string keys") + "\n"
     }
 

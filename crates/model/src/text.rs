@@ -26,6 +26,11 @@ pub fn write_csv_row(csv: &mut String, fields: &[impl AsRef<str>]) {
     csv.push_str("\r\n");
 }
 
+/// Removes what editors on Windows add to a text file: the byte order mark, and the CR of each CRLF.
+pub fn normalize(text: &str) -> String {
+    text.trim_start_matches('\u{feff}').replace("\r\n", "\n")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

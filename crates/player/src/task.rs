@@ -1,5 +1,6 @@
 //! The search of open tasks, which finds hints, dead ends, pars and attacks on a repair or a design.
 
+mod behavior;
 mod gremlin;
 mod par;
 mod referee;
@@ -7,6 +8,7 @@ mod repair;
 mod search;
 mod solution;
 
+pub use self::behavior::behavior_digest;
 pub use self::gremlin::Gremlin;
 pub use self::par::{Difficulty, generate_variants, prove_par, sample_wins};
 pub use self::referee::{Referee, Ruling};

@@ -1,11 +1,12 @@
 //! The teacher's page for picking items and getting the assignment's links.
 
-use faultline_homework::{Assignment, AssignmentError, Item, Options, file_title};
+use faultline_homework::{Assignment, AssignmentError, Build, Item, ItemSource, Options, file_title};
 use faultline_model::format;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{File, HtmlInputElement};
 
+use super::fingerprints::Fingerprinter;
 use super::listing::{Listing, Listings, with_listings};
 use super::{absolute, alert, assignment_url, link_problem, own, replace_url};
 use crate::platform::location::query_parameter;
@@ -27,6 +28,8 @@ struct Draft {
     /// Every option but the draw. A weight that isn't a number is zero.
     options: RwSignal<Options>,
     filter: RwSignal<String>,
+    /// The assignment that the page was opened with.
+    original: StoredValue<Option<Assignment>>,
 }
 
 pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
@@ -52,6 +55,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
             draw: RwSignal::new(draw.map(|count| count.to_string()).unwrap_or_default()),
             options: RwSignal::new(options),
             filter: RwSignal::new(String::new()),
+            original: StoredValue::new(assignment.clone().ok()),
         };
         view! {
             <p class="homework-kicker"><a href="teach/">{tr!("For teachers")}</a></p>
@@ -264,6 +268,7 @@ impl Draft {
             let draw = (!text.trim().is_empty()).then(|| text.trim().parse::<usize>().unwrap_or(0));
             self.build(Options { draw, ..self.options.get() })
         });
+        let fingerprinter = Fingerprinter::new(move || self.sources());
         effect(move |_| {
             self.options.with(|it| {
                 visit::save("terms", &(self.title.get(), &it.instructions, &it.due, it.hides_hints))
@@ -274,10 +279,12 @@ impl Draft {
                 options.weights.retain(|_, weight| (1..=Assignment::MAX_WEIGHT).contains(weight));
                 self.build(options)
             });
+            let saved = saved.map(|it| self.for_address(it, fingerprinter));
             replace_url(&saved.map_or("homework/new/".to_owned(), |it| assignment_url("new/", &it)));
         });
+        let changes = self.changes(fingerprinter, listings.clone());
         let links = move || match assignment.get() {
-            Ok(assignment) => links(&assignment),
+            Ok(assignment) => links_when_ready(assignment, fingerprinter),
             Err(_) if self.items.with(Vec::is_empty) => {
                 view! { <p class="homework-empty">{tr!("Pick at least one item to get a link.")}</p> }
             }
@@ -300,9 +307,46 @@ impl Draft {
                 </ol>
                 {self.terms()}
                 {self.draw_field(assignment)}
+                {changes}
                 {links}
             </section>
         }
+    }
+
+    /// Returns the source of each picked item. Reactive.
+    fn sources(self) -> Vec<ItemSource> {
+        let source = |item: &Item| {
+            self.options
+                .with(|options| ItemSource::new(item, options.files.get(item).map(String::as_str), ""))
+        };
+        self.items.with(|items| items.iter().map(source).collect())
+    }
+
+    /// Adds the fingerprints for the editor's own address. An item keeps the one that the page was opened with, so that
+    /// a warning about it survives a reload. Reactive.
+    fn for_address(self, assignment: Assignment, fingerprinter: Fingerprinter) -> Assignment {
+        let mut build = fingerprinter.build_for(&assignment).and_then(Result::ok).unwrap_or_default();
+        if let Some(original) = self.original.get_value().filter(|it| !it.build().is_unknown()) {
+            let Build { name, mut fingerprints } = original.build().clone();
+            fingerprints.retain(|item, _| original.file(item) == assignment.file(item));
+            build = Build::new(&name, build.fingerprints.into_iter().chain(fingerprints));
+        }
+        assignment.made_with(build)
+    }
+
+    /// Renders a warning if the new link grades an item differently than the one that the page was opened with.
+    fn changes(self, fingerprinter: Fingerprinter, listings: Listings) -> Option<impl IntoView> {
+        let original = self.original.get_value()?;
+        let listings = listings.with_own(&original);
+        Some(move || {
+            let items = self.items.get();
+            let titles =
+                listings.titles(items.iter().filter(|item| fingerprinter.has_changed(item, &original)))?;
+            let text = tr!(
+                "An update of Faultline has changed {titles} since your link was made. The link below is for the new version, in which earlier work may get another grade."
+            );
+            Some(view! { <p class="homework-notice unsolved" role="status">{text}</p> })
+        })
     }
 
     /// Renders the field for the number of items per student, with its effect and a suggestion.
@@ -360,6 +404,18 @@ fn draw_effect(assignment: &Assignment) -> String {
         sets = format::thousands(assignment.variant_count()),
         percent = (100 * count + total / 2) / total
     )
+}
+
+/// Renders the links once they can record every item's fingerprint. Reactive.
+fn links_when_ready(assignment: Assignment, fingerprinter: Fingerprinter) -> View {
+    match fingerprinter.build_for(&assignment) {
+        Some(Ok(build)) => links(&assignment.made_with(build)),
+        Some(Err((item, reason))) => view! {
+            {alert(tr!("{name} could not be loaded: {reason}.", name = item))}
+            <button type="button" class="btn" on:click=move |_| fingerprinter.retry()>{tr!("Try again")}</button>
+        },
+        None => view! { <p class="homework-empty" role="status">{tr!("Preparing the link…")}</p> },
+    }
 }
 
 fn links(assignment: &Assignment) -> View {

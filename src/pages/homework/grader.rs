@@ -9,7 +9,7 @@ use faultline_lab::judge::Report;
 use js_sys::Date;
 
 use crate::platform::lab::store_assigned_exercise;
-use crate::platform::worker::{LabError, LabWorker, PuzzleWorker};
+use crate::platform::worker::{LabError, LabWorker, PuzzleWorker, WorkerTask, start_fingerprinting};
 use crate::ui::*;
 
 /// The shortest interval between updates of a large table, whose rendering would otherwise delay the grading.
@@ -28,6 +28,7 @@ pub struct Grader {
     /// Increases with every cancellation, so that a download that finishes afterward starts nothing.
     generation: StoredValue<u32>,
     refreshed_at_ms: StoredValue<f64>,
+    fingerprinting: StoredValue<Option<WorkerTask>>,
     puzzles: StoredValue<Option<PuzzleWorker>>,
     lab: LabWorker,
 }
@@ -40,15 +41,34 @@ impl Grader {
             queue: StoredValue::new(VecDeque::new()),
             generation: StoredValue::new(0),
             refreshed_at_ms: StoredValue::new(0.0),
+            fingerprinting: StoredValue::new(None),
             puzzles: StoredValue::new(None),
             lab: LabWorker::new(),
         }
     }
 
-    /// Changes the gradebook, then grades every answer that has no verdict yet.
+    /// Changes the gradebook, then fingerprints its items and grades every answer that has no verdict yet.
     pub fn update(self, change: impl FnOnce(&mut Gradebook)) {
         self.cancel();
         self.book.update(change);
+        let sources = self.book.with_untracked(Gradebook::missing_fingerprints);
+        if sources.is_empty() {
+            return self.start_tasks();
+        }
+        self.progress.set(Some((0, sources.len())));
+        self.fingerprinting.set_value(Some(start_fingerprinting(sources, move |fingerprints| {
+            self.book.update(|book| book.record_fingerprints(fingerprints));
+            self.start_tasks();
+        })));
+    }
+
+    /// Returns `true` until the items' fingerprints are known, or have failed to load. Reactive.
+    pub fn is_fingerprinting(self) -> bool {
+        self.progress.with(Option::is_some) && self.fingerprinting.with_value(Option::is_some)
+    }
+
+    fn start_tasks(self) {
+        self.fingerprinting.set_value(None);
         let mut tasks = self.book.with_untracked(Gradebook::tasks);
         // Most puzzles take milliseconds and the others seconds, so this order fills most of the table first.
         tasks.sort_by_key(|task| !task.item.is_puzzle());
@@ -61,6 +81,7 @@ impl Grader {
     pub fn cancel(self) {
         self.generation.update_value(|generation| *generation += 1);
         self.queue.set_value(VecDeque::new());
+        self.fingerprinting.set_value(None);
         self.puzzles.set_value(None);
         self.lab.cancel();
         self.progress.set(None);
@@ -112,7 +133,7 @@ impl Grader {
     }
 
     fn judge(self, task: Task, generation: u32) {
-        let exercise = match load_exercise(&task) {
+        let exercise = match load_exercise(&task.source()) {
             Ok(exercise) => exercise,
             Err(reason) => return self.finish(generation, Mark::ungraded(&reason)),
         };

@@ -53,6 +53,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         <p class="lead">{tr!("Every run is replayed and all code is judged again, here in your browser. Nothing is uploaded.")}</p>
         <div class="homework-inputs">{page.drop_zone()}{page.link_field()}</div>
         {move || page.error.get().map(alert)}
+        {page.version_warning()}
         {move || page.roster.get().map(|(name, roster)| page.roster_card(name, roster))}
         {move || has_rows.get().then(|| view! { {page.toolbar()}{page.results()} })}
     }
@@ -133,6 +134,18 @@ impl Page {
         }
     }
 
+    fn version_warning(self) -> impl IntoView {
+        let warning = Memo::new(move |_| self.grader.book.with(Gradebook::version_warning));
+        move || {
+            let (text, editor) = (warning.get()?, assignment_url("new/", &self.given.get()?));
+            Some(view! {
+                <p class="homework-notice unsolved" role="status">
+                    {text}" "<a href=editor target="_blank">{tr!("Open the assignment editor")}</a>
+                </p>
+            })
+        }
+    }
+
     fn set_link(self, link: &str) {
         let assignment = (!link.trim().is_empty()).then(|| Assignment::from_link(link)).transpose();
         self.error.set(assignment.as_ref().err().map(|reason| tr!("That link can’t be used: {reason}.")));
@@ -200,7 +213,8 @@ impl Page {
     fn toolbar(self) -> View {
         let Grader { book, progress, .. } = self.grader;
         let is_busy = Memo::new(move |_| progress.with(Option::is_some));
-        let is_unfinished = Memo::new(move |_| !is_busy.get() && book.with(|book| !book.tasks().is_empty()));
+        let has_work = |book: &Gradebook| !book.tasks().is_empty() || !book.missing_fingerprints().is_empty();
+        let is_unfinished = Memo::new(move |_| !is_busy.get() && book.with(has_work));
         let summary = move || {
             if is_busy.get() {
                 return tr!("Grading…").to_owned();
@@ -226,10 +240,7 @@ impl Page {
             self.error.set(saved.err());
         };
         let clear = move |_| {
-            self.grader.update(|book| {
-                *book = Gradebook::default();
-                book.set_assignment(self.given.get_untracked());
-            });
+            self.grader.update(Gradebook::clear_files);
             self.roster.set(None);
             focus_on("#homework-choose");
         };
@@ -356,6 +367,7 @@ fn table_row(row: Row, is_pending: bool, items: &[Item], titles: &Titles) -> Vie
     let problem = match status {
         _ if is_pending => None,
         Status::Graded => None,
+        Status::OtherVersion => Some(tr!("Other version")),
         Status::SimilarCode => Some(tr!("Similar code")),
         Status::Duplicate => Some(tr!("Duplicate file")),
         Status::OtherAssignment => Some(tr!("Other assignment")),

@@ -78,6 +78,12 @@ impl Listings {
         })
     }
 
+    /// Returns the quoted titles of `items` for a sentence, or `None` if there are none.
+    pub fn titles<'i>(&self, items: impl Iterator<Item = &'i Item>) -> Option<String> {
+        let titles: Vec<String> = items.map(|item| format!("“{}”", self.describe(item).title)).collect();
+        (!titles.is_empty()).then(|| titles.join(", "))
+    }
+
     /// Returns these listings together with those of the teacher's own items in `assignment`. It also stores their
     /// files, which the pages that open such an item read from storage.
     pub fn with_own(&self, assignment: &Assignment) -> Listings {

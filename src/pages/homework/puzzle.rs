@@ -97,7 +97,7 @@ impl Assigned {
     /// Stores the moves if the teacher's replay will accept them, so that a grade is never a surprise.
     fn save(&self, moves: Vec<String>) -> Result<(), String> {
         let hints = self.assignment.hints();
-        let answer = Answer { hints, ..Answer::from_moves(&self.student, &self.puzzle, moves) };
+        let answer = PuzzleGrader::new(self.puzzle.clone()).answer(&self.student, hints, moves);
         self.check(&answer)?;
         let is_stored = storage::save_answer(&self.student, &self.item, hints, &answer);
         is_stored.then_some(()).ok_or_else(|| tr!("This browser’s storage is blocked or full.").to_owned())

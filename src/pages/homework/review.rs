@@ -10,7 +10,7 @@ use super::{outcome_class, outcome_label, storage};
 use crate::api;
 use crate::lesson::{self, ReviewPane};
 use crate::platform::page_url::PageUrl;
-use crate::platform::worker::PuzzleWorker;
+use crate::platform::worker::{PuzzleWorker, fetch_puzzle};
 use crate::session::{Feature, StartupOptions, use_playback, use_run, use_startup, use_view_mode};
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::{LazyPane, ThemeButton, lazy_from};
@@ -44,7 +44,7 @@ pub fn view(mut url: PageUrl, review: Review) -> View {
             let file = item.is_own().then(|| storage::own_puzzle(&item).ok_or(missing)).transpose()?;
             let lesson: Lesson = match &file {
                 Some(text) => compile_puzzle(text).await?,
-                None => lesson::read_json(&answer.lesson_url(item.slug())).await?,
+                None => fetch_puzzle(item.slug(), &answer.language).await?,
             };
             lesson::fetch_code(&lesson, LessonPart::Steps).await?;
             startup.fetch_protocols(&lesson.protocol).await?;

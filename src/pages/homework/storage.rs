@@ -123,7 +123,7 @@ pub fn submission(student: &StudentId, assignment: &Assignment) -> Submission {
     };
     let find = |item: &Item| Some((item.clone(), answer(student, item, hints).or_else(|| carry_over(item))?));
     let answers = assignment.items_for(student).into_iter().filter_map(find).collect();
-    Submission { student: student.clone(), assignment: assignment.clone(), answers }
+    Submission::new(student.clone(), assignment.clone(), answers)
 }
 
 /// Stores each answer under the hints that it was made with. Returns `false` if storage is blocked or full.

@@ -1,7 +1,7 @@
 //! The student's page: their ID, the state of each item, and the file to hand in.
 
 use faultline_homework::{
-    Answer, Assignment, AssignmentError, Gradebook, Hints, Import, Item, Mark, Outcome, StudentId, Submission,
+    Answer, Assignment, AssignmentError, Hints, Import, Item, Mark, Outcome, StudentId, Submission,
 };
 use leptos::ev;
 use web_sys::File;
@@ -12,6 +12,7 @@ use super::{
     alert, assignment_url, link_problem, on_dropped_files, outcome_class, outcome_label, read_file,
     replace_url, save_file, storage,
 };
+use crate::platform::location::build_name;
 use crate::ui::widgets::{FileButton, focus_on};
 use crate::ui::*;
 
@@ -85,7 +86,7 @@ impl PageState {
         let submission = self.submission();
         if self.checked.with_value(|checked| *checked != submission) {
             self.grader.update(|book| {
-                *book = Gradebook::default();
+                book.clear_files();
                 submission.iter().for_each(|submission| book.add_file("", Ok(submission.to_json())));
             });
             self.checked.set_value(submission);
@@ -182,8 +183,26 @@ impl PageState {
         note.into_view()
     }
 
+    /// Renders a note if the site no longer has one of the student's items as the teacher assigned it.
+    fn changed_items_view(self, assignment: &Assignment, student: &StudentId, listings: &Listings) -> View {
+        let (assignment, student, listings) = (assignment.clone(), student.clone(), listings.clone());
+        let titles = Memo::new(move |_| {
+            let has_changed =
+                |item: &&Item| self.grader.book.with(|book| book.has_changed(item, &assignment));
+            listings.titles(assignment.items_for(&student).into_iter().filter(has_changed))
+        });
+        let note = |titles: String| {
+            let text = tr!(
+                "An update of Faultline has changed {titles} since this link was made. Tell your teacher, because your grade may differ from the one shown here."
+            );
+            view! { <p class="homework-notice unsolved" role="status">{text}</p> }
+        };
+        (move || titles.get().map(note)).into_view()
+    }
+
     fn download(self) {
-        let Some(submission) = self.submission() else { return };
+        let Some(mut submission) = self.submission() else { return };
+        submission.build = self.grader.book.with_untracked(|book| book.build_for(&build_name(), &submission));
         let name = submission.file_name();
         let saved = save_file(&name, &submission.to_json(), "application/json");
         self.message.set(Some(saved.map(|()| tr!("Downloaded {name}. Now send it to your teacher."))));
@@ -258,6 +277,7 @@ impl PageState {
                 <span>{tr!("Working as")}" "<b>{student.as_str()}</b></span>
                 <button type="button" class="btn" on:click=move |_| self.set_student(None)>{tr!("Change ID")}</button>
             </p>
+            {self.changed_items_view(assignment, student, listings)}
             {self.hinted_work_view(assignment, student)}
             {items}
             <section class="homework-card homework-hand-in" aria-label=tr!("Hand in")>
@@ -265,7 +285,9 @@ impl PageState {
                 <progress max=out_of value=move || score.get() aria-hidden="true"></progress>
                 <p>{tr!("Your work is saved in this browser only. To hand it in, download your file and send it the way your teacher asked. The same file lets you continue on another device.")}</p>
                 <p class="homework-actions">
-                    <button type="button" class="btn p" on:click=move |_| self.download()>{tr!("Download my file")}</button>
+                    <button type="button" class="btn p" disabled=move || self.grader.is_fingerprinting() on:click=move |_| self.download()>
+                        {tr!("Download my file")}
+                    </button>
                     {self.open_button()}
                 </p>
                 {self.conflict_view(listings.clone())}

@@ -19,7 +19,7 @@ pub enum Request {
     Lab(String),
     /// A [`SimulateRequest`](super::SimulateRequest) as JSON.
     Simulate(String),
-    /// A homework [`Task`](faultline_homework::Task) as JSON.
+    /// An answer to grade, or items to fingerprint, as JSON.
     Grade(String),
     /// The editor's [`Request`](faultline_design::remote::Request) as JSON.
     Live(String),
@@ -42,7 +42,7 @@ pub enum Response {
     Lab(String),
     /// A [`SimulateResponse`](super::SimulateResponse) as JSON.
     Simulate(String),
-    /// A homework [`Mark`](faultline_homework::Mark) as JSON.
+    /// The mark or the fingerprints, as JSON.
     Grade(String),
     /// The editor's [`Reply`](faultline_design::remote::Reply) as JSON, or `None` until there is one.
     Live(Option<String>),

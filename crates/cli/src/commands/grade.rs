@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 
 use faultline_course::{compile, content};
 use faultline_homework::{
-    Assignment, FilledRoster, Gradebook, Item, Mark, PuzzleGrader, Roster, Status, SubmissionError, Task,
-    Titles, grade_design, grade_exercise, gradescope,
+    Assignment, FilledRoster, Fingerprint, Gradebook, Item, ItemSource, Mark, PuzzleGrader, Roster, Status,
+    SubmissionError, Task, Titles, design_fingerprint, exercise_fingerprint, grade_design, grade_exercise,
+    gradescope,
 };
 use faultline_lab::exercise::builtin;
 use faultline_system::Problem;
@@ -17,8 +18,8 @@ use serde_json::json;
 use crate::input;
 use crate::outcome::{Outcome, print, print_json};
 
-/// The puzzles that have been compiled so far, or the reasons that they can't be, by item and language.
-type Puzzles = BTreeMap<(Item, String), Result<PuzzleGrader, String>>;
+/// The puzzles that have been compiled so far, or the reasons that they can't be.
+type Puzzles = BTreeMap<ItemSource, Result<PuzzleGrader, String>>;
 
 /// The arguments of `faultline grade`.
 #[derive(Debug, clap::Args)]
@@ -127,35 +128,39 @@ fn add(book: &mut Gradebook, path: &Path) -> Result<()> {
 }
 
 fn grade(book: &mut Gradebook, puzzles: &mut Puzzles) {
+    let sources = book.missing_fingerprints().into_iter();
+    book.record_fingerprints(sources.map(|it| (it.clone(), fingerprint(it, puzzles))).collect());
+    if let Some(warning) = book.version_warning() {
+        eprintln!("warning: {warning}");
+    }
     for task in book.tasks() {
-        let Task { student, item, answer, file, .. } = &task;
+        let Task { student, item, answer, .. } = &task;
         let mark = match item {
             Item::Exercise(_) | Item::OwnExercise(_) => grade_exercise(&task),
             Item::Design(_) => grade_design(&task),
-            Item::Puzzle(_) | Item::OwnPuzzle(_) => {
-                match grader(item, file.as_deref(), &answer.language, puzzles) {
-                    Ok(grader) => grader.grade(item, student, answer),
-                    Err(reason) => Mark::ungraded(reason),
-                }
-            }
+            Item::Puzzle(_) | Item::OwnPuzzle(_) => match grader(task.source(), puzzles) {
+                Ok(grader) => grader.grade(item, student, answer),
+                Err(reason) => Mark::ungraded(reason),
+            },
         };
         book.record(&task, mark);
     }
 }
 
-/// Returns the grader of a puzzle in `language`, compiling it unless it's in `puzzles` already.
-fn grader<'p>(
-    item: &Item,
-    file: Option<&str>,
-    language: &str,
-    puzzles: &'p mut Puzzles,
-) -> &'p Result<PuzzleGrader, String> {
-    // A teacher's own puzzle has no translations.
-    let language = if file.is_some() { "" } else { language };
-    puzzles.entry((item.clone(), language.to_owned())).or_insert_with(|| {
+fn fingerprint(source: ItemSource, puzzles: &mut Puzzles) -> Result<Fingerprint, String> {
+    match source.item {
+        Item::Exercise(_) | Item::OwnExercise(_) => exercise_fingerprint(&source),
+        Item::Design(_) => design_fingerprint(&source.item),
+        Item::Puzzle(_) | Item::OwnPuzzle(_) => grader(source, puzzles).as_ref()?.fingerprint(),
+    }
+}
+
+/// Returns the grader of a puzzle, compiling it unless it's in `puzzles` already.
+fn grader(source: ItemSource, puzzles: &mut Puzzles) -> &Result<PuzzleGrader, String> {
+    puzzles.entry(source).or_insert_with_key(|ItemSource { item, file, language }| {
         let compiled = match item {
             Item::Puzzle(slug) => content::translated_lesson(slug, language),
-            _ => file.map(|file| compile(&item.to_string(), file)),
+            _ => file.as_ref().map(|file| compile(&item.to_string(), file)),
         };
         compiled
             .ok_or("this version of Faultline has no such puzzle")?
@@ -171,7 +176,9 @@ fn titles(book: &Gradebook, puzzles: &mut Puzzles) -> Titles {
         let title = match item {
             Item::Exercise(slug) => builtin(slug)?.exercise().title,
             Item::Design(slug) => Problem::find(slug)?.title,
-            Item::Puzzle(_) => grader(item, None, "", puzzles).as_ref().ok()?.puzzle().title.clone(),
+            Item::Puzzle(_) => {
+                grader(assignment.source(item, ""), puzzles).as_ref().ok()?.puzzle().title.clone()
+            }
             Item::OwnPuzzle(_) | Item::OwnExercise(_) => assignment.item_title(item)?,
         };
         Some((item.clone(), title))

@@ -27,7 +27,7 @@ fn solved() -> (Assignment, String) {
     let options = Options { weights, files, ..Options::default() };
     let assignment = Assignment::with_options("Week 1", vec![item.clone()], options).unwrap();
     let answers = [(item, Answer::from_moves(&student, &puzzle, moves))].into();
-    (assignment.clone(), Submission { student, assignment, answers }.to_json())
+    (assignment.clone(), Submission::new(student, assignment, answers).to_json())
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn hand_in_defenses(folder: &str, item: &str) -> [String; 4] {
         let (student, path) = (name.parse().unwrap(), folder.join(format!("{name}.json")));
         let design = [clock, "1ms", "on"].map(str::to_owned).into();
         let answers = [(item.clone(), Answer::from_moves(&student, &puzzle, design))].into();
-        fs::write(&path, Submission { student, assignment: assignment.clone(), answers }.to_json()).unwrap();
+        fs::write(&path, Submission::new(student, assignment.clone(), answers).to_json()).unwrap();
         path.display().to_string()
     })
 }

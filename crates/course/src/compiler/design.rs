@@ -164,22 +164,16 @@ pub(super) fn check(lesson: &Lesson, index: usize) -> Result<(), String> {
 fn checksum(lesson: &Lesson, step: usize, design: &DesignTask) -> String {
     let scenario = lesson.scenario(&lesson.settings_at(step));
     let setup = lesson.stage_at(step).map(|(_, stage)| stage.before.split_whitespace().collect::<Vec<_>>());
-    // The pattern names every field, so that a new one can't be left out.
-    let Rules { waits, stalls, flush, requests, timers, budget, targets, hidden, clocks, timed, flow } =
-        &design.rules;
-    let requests: Vec<_> =
-        requests.iter().map(|it| (&it.id, &it.by, &it.run, it.times, &it.when, it.after)).collect();
-    let timers: Vec<_> = timers.iter().map(|it| (&it.kind, it.label.is_empty())).collect();
     let aims: Vec<_> =
         design.aims.iter().map(|it| (it.kind, &it.predicate, &it.budget, it.stays_down)).collect();
     let inputs = (
         (scenario.protocol, scenario.nodes, scenario.seed, scenario.overrides, setup),
-        (waits, stalls, requests, timers, budget, targets, hidden, clocks, timed, flow),
+        design.rules.without_wording(),
         (&design.blanks, aims),
     );
     let mut hasher = StableHasher::default();
     hasher.write(&serde_json::to_vec(&inputs).expect("the inputs have only string keys"));
-    if *flush {
+    if design.rules.flush {
         hasher.write(b"flush");
     }
     format!("{:016x}", hasher.finish())

@@ -49,6 +49,13 @@ impl PuzzleEntry {
     /// The site-relative URL of the campaign, a JSON array of entries in playing order.
     pub const CAMPAIGN_URL: &str = "puzzles/campaign.json";
 
+    /// Returns the site-relative URL of the compiled puzzle in `language`, or else in English.
+    pub fn url(&self, language: &str) -> String {
+        let is_translated = !language.is_empty() && self.titles.iter().any(|(code, _)| code == language);
+        let suffix = if is_translated { format!(".{language}") } else { String::new() };
+        format!("puzzles/{}/lesson{suffix}.json", self.slug)
+    }
+
     /// Returns the title in `language`, or else in English.
     pub fn title(&self, language: &str) -> &str {
         let version = self.titles.iter().find(|(code, _)| code == language).or(self.titles.first());

@@ -39,6 +39,18 @@ impl Rules {
     pub const UNLIMITED: u8 = u8::MAX;
     /// The maximum number of different requests.
     pub const MAX_REQUESTS: usize = 20;
+
+    /// Returns the fields that decide which moves are legal, without their wording, for hashing. `flush` isn't among
+    /// them, because it only affects what follows a move.
+    pub fn without_wording(&self) -> impl Serialize {
+        // The pattern names every field, so that a new one can't be left out.
+        let Rules { waits, stalls, flush: _, requests, timers, budget, targets, hidden, clocks, timed, flow } =
+            self;
+        let requests: Vec<_> =
+            requests.iter().map(|it| (&it.id, &it.by, &it.run, it.times, &it.when, it.after)).collect();
+        let timers: Vec<_> = timers.iter().map(|it| (&it.kind, it.label.is_empty())).collect();
+        (waits, stalls, requests, timers, budget, targets, hidden, clocks, timed, flow)
+    }
 }
 
 /// A handle that lets a kind of timer run out.

@@ -11,10 +11,12 @@ use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 
 use super::{Assignment, AssignmentError, Item, Options};
-use crate::stable_hash;
+use crate::{Build, stable_hash};
 
 /// The query parameters that describe an assignment, in order.
-const PARAMETERS: [&str; 5] = ["title", "items", "draw", "due", "hints"];
+const PARAMETERS: [&str; 7] = ["title", "items", "draw", "due", "hints", "build", "fingerprints"];
+/// The number of [`PARAMETERS`] that the checksum covers even if they're empty. A new one then breaks no earlier link.
+const ORIGINAL_PARAMETERS: usize = 5;
 /// The limit on inflating attachments. JSON's longest escape has six bytes, and the rest is small.
 const MAX_INFLATED_BYTES: usize = 8 * Assignment::MAX_FILE_BYTES;
 const COMPRESSION_LEVEL: u8 = 9;
@@ -60,27 +62,34 @@ impl Assignment {
             return Err(AssignmentError::Damaged);
         }
         let (instructions, files) = decode_attachments(&attachments).ok_or(AssignmentError::Damaged)?;
-        let [title, items, draw, due, hints] = values;
+        let [title, items, draw, due, hints, build, fingerprints] = values;
         let weighted: Vec<_> = items.split(',').map(parse_weighted).collect::<Result<_, _>>()?;
-        let items = weighted.iter().map(|(item, _)| item.clone()).collect();
+        let items: Vec<Item> = weighted.iter().map(|(item, _)| item.clone()).collect();
+        let fingerprints = items.iter().zip(fingerprints.split('.'));
+        let build =
+            Build::new(&build, fingerprints.filter_map(|(item, it)| Some((item.clone(), it.parse().ok()?))));
         let draw = (!draw.is_empty()).then(|| draw.parse().unwrap_or(0));
         let weights = weighted.into_iter().collect();
         let options = Options { draw, weights, instructions, due, hides_hints: hints == "off", files };
-        Assignment::with_options(&title, items, options)
+        Ok(Assignment::with_options(&title, items, options)?.made_with(build))
     }
 
     /// Returns the value of each of [`PARAMETERS`], which is empty for a default.
-    fn parameter_values(&self) -> [String; 5] {
+    fn parameter_values(&self) -> [String; PARAMETERS.len()] {
         let weighted = |item: &Item| match self.weight(item) {
             1 => item.to_string(),
             weight => format!("{item}:{weight}"),
         };
+        let fingerprint = |item| self.build.fingerprint(item).map(String::from).unwrap_or_default();
+        let fingerprints = self.items.iter().map(fingerprint).collect::<Vec<_>>().join(".");
         [
             self.title.clone(),
             self.items.iter().map(weighted).collect::<Vec<_>>().join(","),
             self.draw().map(|count| count.to_string()).unwrap_or_default(),
             self.due().to_owned(),
             if self.allows_hints() { String::new() } else { "off".to_owned() },
+            self.build.name.clone(),
+            fingerprints.trim_end_matches('.').to_owned(),
         ]
     }
 
@@ -114,7 +123,9 @@ fn parameter(pairs: &str, name: &str) -> Option<String> {
 }
 
 fn checksum(values: &[String], attachments: &str) -> String {
-    let parts = values.iter().flat_map(|value| [value.as_str(), "&"]).chain([attachments]);
+    let (original, added) = values.split_at(ORIGINAL_PARAMETERS);
+    let covered = original.iter().chain(added.iter().filter(|value| !value.is_empty()));
+    let parts = covered.flat_map(|value| [value.as_str(), "&"]).chain([attachments]);
     format!("{:06x}", stable_hash(parts) >> 40)
 }
 

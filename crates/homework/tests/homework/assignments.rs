@@ -58,7 +58,7 @@ fn links_and_files_keep_every_option() {
     assert_eq!(Assignment::from_link(&format!(" https://example.org/{forwarded}\n")).as_ref(), Ok(&original));
     assert_eq!(original.item_title(&item("own-lab/ring")).as_deref(), Some("Ring: part 1"));
 
-    let submission = Submission { student: id("ana"), assignment: original, answers: BTreeMap::new() };
+    let submission = Submission::new(id("ana"), original, BTreeMap::new());
     assert_eq!(Submission::parse(&submission.to_json()), Ok(submission));
 }
 
@@ -147,7 +147,7 @@ fn a_file_neither_overwrites_work_nor_brings_in_a_classmates() {
         (older.clone(), code("ana", "b")),
         (copied, code("bo", "c")),
     ]);
-    let file = Submission { student: id("ana"), assignment: assignment(options()).unwrap(), answers };
+    let file = Submission::new(id("ana"), assignment(options()).unwrap(), answers);
     let import = file.import(|item, _| [&same, &older].contains(&item).then(|| code("ana", "saved")));
     let (new, conflicts) = (vec![(new, code("ana", "a"))], vec![(older, code("ana", "b"))]);
     assert_eq!(import, Import { new, conflicts, foreign_count: 1 });
@@ -181,6 +181,9 @@ fn a_mark_links_to_the_student_and_their_moves() {
 
 #[test]
 fn a_language_cannot_name_other_paths() {
-    let url = |language: &str| Answer { language: language.to_owned(), ..Answer::default() }.lesson_url("a");
+    let titles = ["", "es"].map(|code| (code.to_owned(), "A".to_owned())).into();
+    let entry = faultline_course::PuzzleEntry { slug: "a".to_owned(), titles, ..Default::default() };
+    let url = |language: &str| entry.url(language);
+    assert_eq!(url("zz"), url(""));
     assert_eq!([url("es"), url("/../x")], ["puzzles/a/lesson.es.json", "puzzles/a/lesson.json"]);
 }

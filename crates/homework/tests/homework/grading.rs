@@ -14,30 +14,30 @@ use faultline_sim::link;
 use faultline_system::{Problem, SharedDesign};
 use rawzip::{CompressionMethod, ZipArchiveWriter};
 
-const PUZZLE: &str = "puzzle/charge-her-twice";
-const ECHO: &str = "lab/echo";
+pub const PUZZLE: &str = "puzzle/charge-her-twice";
+pub const ECHO: &str = "lab/echo";
 
 fn id(name: &str) -> StudentId {
     name.parse().unwrap()
 }
 
-fn item(name: &str) -> Item {
+pub fn item(name: &str) -> Item {
     name.parse().unwrap()
 }
 
 /// Returns the puzzle without variants, so that its own solution works for everyone.
-fn puzzle() -> Lesson {
+pub fn puzzle() -> Lesson {
     let mut lesson = content::lesson("charge-her-twice").unwrap().unwrap();
     lesson.puzzle.as_mut().unwrap().variants.clear();
     lesson
 }
 
-fn assignment(title: &str, items: &[&str]) -> Assignment {
+pub fn assignment(title: &str, items: &[&str]) -> Assignment {
     Assignment::new(title, items.iter().copied().map(item).collect()).unwrap()
 }
 
 /// Returns the file of a student who has solved `items`.
-fn file(student: &str, assignment: &Assignment, items: &[&str]) -> String {
+pub fn file(student: &str, assignment: &Assignment, items: &[&str]) -> String {
     let answer = |item: &str| match item.strip_prefix("lab/") {
         Some(slug) => Answer::from_code(&id(student), builtin(slug).unwrap().solution.to_owned()),
         None => {
@@ -48,13 +48,13 @@ fn file(student: &str, assignment: &Assignment, items: &[&str]) -> String {
         }
     };
     let answers = items.iter().map(|name| (item(name), answer(name))).collect();
-    Submission { student: id(student), assignment: assignment.clone(), answers }.to_json()
+    Submission::new(id(student), assignment.clone(), answers).to_json()
 }
 
 /// Returns a file with `code` as the answer to the first item.
 fn code_file(student: &str, assignment: &Assignment, code: &str) -> String {
     let answers = [(assignment.items()[0].clone(), Answer::from_code(&id(student), code.to_owned()))].into();
-    Submission { student: id(student), assignment: assignment.clone(), answers }.to_json()
+    Submission::new(id(student), assignment.clone(), answers).to_json()
 }
 
 fn finish(mut book: Gradebook) -> Gradebook {
@@ -79,7 +79,7 @@ fn grade(assignment: Option<&Assignment>, files: &[&str]) -> Gradebook {
 }
 
 #[track_caller]
-fn assert_row(row: &Row, status: Status, score: impl Into<f64>, note: &str) {
+pub fn assert_row(row: &Row, status: Status, score: impl Into<f64>, note: &str) {
     let notes = row.notes.join(" ");
     assert!(
         (row.status, row.score) == (status, score.into()) && notes.contains(note),
@@ -266,7 +266,8 @@ fn starter_code_is_never_a_match() {
 #[test]
 fn every_published_solution_is_a_reference() {
     let folders = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/exercises")).unwrap();
-    let files = folders.flat_map(|folder| folder.unwrap().path().read_dir().unwrap()).flatten();
+    let folders = folders.map(|entry| entry.unwrap().path()).filter(|path| path.is_dir());
+    let files = folders.flat_map(|folder| folder.read_dir().unwrap()).flatten();
     for file in files.filter(|file| file.file_name().to_string_lossy().starts_with("solution")) {
         let code = std::fs::read_to_string(file.path()).unwrap();
         assert!(reference_solutions().any(|solution| solution == code), "{:?}", file.path());

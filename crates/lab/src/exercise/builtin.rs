@@ -18,6 +18,9 @@ pub struct Builtin {
     pub markdown: &'static str,
     /// The reference solution.
     pub solution: &'static str,
+    /// A hash of what the judge observes in the starter code, the reference solution and the wrong solutions. That takes
+    /// too long to compute when it's needed, so a test pins it.
+    pub digest: &'static str,
 }
 
 /// Defines [`BUILTINS`] from the folders in `content/exercises/`, which are named `<number>-<slug>`.
@@ -29,6 +32,7 @@ macro_rules! builtins {
             slug: $slug,
             markdown: include_str!(concat!("../../../../content/exercises/", $folder, "/exercise.md")),
             solution: include_str!(concat!("../../../../content/exercises/", $folder, "/solution.js")),
+            digest: include_str!(concat!("../../../../content/exercises/", $folder, "/DIGEST")).trim_ascii(),
         }),+];
     };
 }

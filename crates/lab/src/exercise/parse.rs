@@ -41,7 +41,7 @@ impl Exercise {
         if file.len() > MAX_BYTES {
             return Err(format!("the file is {} bytes long; the limit is {MAX_BYTES}", file.len()).into());
         }
-        let file = file.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        let file = faultline_model::text::normalize(file);
         let (front_matter, body) =
             file.strip_prefix("---\n").and_then(|rest| rest.split_once("\n---\n")).ok_or(ExerciseError {
                 line: Some(1),

@@ -4,10 +4,12 @@
 //! `// Breaks <property> in <stage>: <reason>`, where ` in <stage>` is optional. The stages before that one are skipped.
 
 use std::fs;
+use std::hash::{Hash, Hasher};
 use std::path::PathBuf;
 
 use faultline_lab::exercise::{BUILTINS, Builtin, Exercise, Stage, builtin};
 use faultline_lab::judge::{Failure, Report, StageStatus, Verdict, judge};
+use faultline_model::StableHasher;
 use faultline_sim::Timeline;
 
 use crate::{causes, wrong_solutions};
@@ -62,7 +64,8 @@ fn check(builtin: &Builtin) {
     let exercise = builtin.exercise();
     assert_eq!(exercise.slug, builtin.slug);
     assert!(exercise.hints.len() >= 2 && exercise.lesson.is_some(), "expected hints and a lesson");
-    expect_failure(&exercise, "the starter code", &exercise.starter);
+    let mut digest = StableHasher::new();
+    expect_failure(&exercise, "the starter code", &exercise.starter).digest.hash(&mut digest);
     let folder = format!("{:02}-{}", builtin.number, builtin.slug);
     for (name, source) in solutions(&folder) {
         let mut exercise = exercise.clone();
@@ -72,6 +75,9 @@ fn check(builtin: &Builtin) {
         }
         let report = judge(&exercise, &source, 0).unwrap();
         assert_eq!(report.verdict, Verdict::Passed, "{name}: {}", describe(&report));
+        if name == "solution.js" {
+            report.digest.hash(&mut digest);
+        }
     }
     let wrong_solutions = wrong_solutions::load(&folder);
     assert!(wrong_solutions.len() >= 2, "expected at least two wrong solutions");
@@ -85,7 +91,24 @@ fn check(builtin: &Builtin) {
         let found = if claim.contains(" in ") { format!("{property} in {stage}") } else { property.clone() };
         assert_eq!(found, claim, "{name}: {}", describe(&report));
         causes::check(builtin.slug, &name, &source, report.failure.as_ref().unwrap());
+        report.digest.hash(&mut digest);
     }
+    check_digest(builtin, &folder, &format!("{:016x}", digest.finish()));
+}
+
+/// Compares the judge's behavior with the pinned one, from which assignments learn that their grades could change.
+fn check_digest(builtin: &Builtin, folder: &str, digest: &str) {
+    if digest != builtin.digest && std::env::var_os("FAULTLINE_UPDATE_DIGESTS").is_some() {
+        return fs::write(path_of(folder).join("DIGEST"), format!("{digest}\n")).unwrap();
+    }
+    assert_eq!(
+        digest, builtin.digest,
+        "if this change is intentional, run `cargo xtask test --update-digests lab`"
+    );
+}
+
+fn path_of(folder: &str) -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../content/exercises").join(folder)
 }
 
 /// Returns the exercise without the work that precedes `stage`. Stages are independent, so whatever fails this
@@ -130,13 +153,11 @@ fn check_replay(name: &str, failure: &Failure) {
 
 /// Returns the name and contents of each correct solution in an exercise's folder.
 fn solutions(folder: &str) -> Vec<(String, String)> {
-    let entries =
-        fs::read_dir(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../content/exercises").join(folder))
-            .unwrap();
+    let entries = fs::read_dir(path_of(folder)).unwrap();
     let mut files: Vec<(String, String)> = entries
         .map(Result::unwrap)
+        .filter(|entry| entry.file_name().to_string_lossy().starts_with("solution"))
         .map(|entry| (entry.file_name().into_string().unwrap(), fs::read_to_string(entry.path()).unwrap()))
-        .filter(|(name, _)| name.starts_with("solution"))
         .collect();
     files.sort();
     files

@@ -1,8 +1,12 @@
 //! Runs a design on a problem's seeds, in slices and at a bounded cost.
 
+use std::hash::{Hash, Hasher};
+
+use faultline_model::StableHasher;
+
 use super::Problem;
 use crate::file::Call;
-use crate::{FileError, Report, Simulation, System};
+use crate::{FileError, Report, Simulation, System, simulate};
 
 /// The seeds on which a design must meet the objectives.
 const SEEDS: [u64; 5] = [1, 2, 3, 4, 5];
@@ -79,6 +83,43 @@ impl Judge {
             }
             _ => Some(Judgment { failure, report }),
         }
+    }
+}
+
+impl Problem {
+    /// Hashes what a judgment depends on, but none of the wording: the traffic, the faults, the objectives, the rules
+    /// for a design, and the events and verdicts of two whole runs. Takes about as long as judging a design.
+    pub fn fingerprint(&self) -> u64 {
+        // The pattern names every field, so that a new one can't be left out.
+        let Problem {
+            fixed,
+            optional,
+            cacheable,
+            max_age,
+            deferrable,
+            work,
+            // The two designs are made from these.
+            system: _,
+            parts: _,
+            blocking: _,
+            smallest: _,
+            slug: _,
+            title: _,
+            brief: _,
+            takeaway: _,
+            lessons: _,
+        } = self;
+        let (given, mut hasher) = (self.given(), StableHasher::new());
+        let order: Vec<_> = work.iter().map(|it| &it.after).collect();
+        let rules = (fixed, optional, cacheable, max_age, deferrable, order);
+        let definition = (&given.file, rules, SEEDS, MAX_EVENTS);
+        hasher.write(&serde_json::to_vec(&definition).expect("a system file has only string keys"));
+        for design in [given, self.smallest_design()] {
+            let report = simulate(&design, SEEDS[0]);
+            (self.check(&design).is_ok(), report.digest).hash(&mut hasher);
+            report.objectives.iter().for_each(|objective| objective.is_met.hash(&mut hasher));
+        }
+        hasher.finish()
     }
 }
 
