@@ -6,6 +6,7 @@
 #![allow(missing_docs)]
 
 mod commands;
+mod embedded;
 mod input;
 mod language;
 mod memory;
@@ -73,7 +74,9 @@ enum Command {
 }
 
 fn main() -> ExitCode {
-    let cli = Cli::parse();
+    // Shells on Windows leave wildcards to the program.
+    let cli = Cli::parse_from(wild::args_os());
+    faultline_course::content::fall_back_to(&embedded::Embedded);
     faultline_lab::register();
     faultline_lab::interpreter::install(Box::new(faultline_lab::Supervisor::default()));
     let outcome = match &cli.command {

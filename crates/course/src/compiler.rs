@@ -36,6 +36,7 @@ pub use form::schema;
 pub(crate) use front_matter::glossary_entries;
 pub(crate) use presentation::rule_card_of;
 pub use presentation::{casting_of, init_presentations};
+pub(crate) use translation::parse_po;
 pub use translation::{Translation, TranslationProblem};
 
 use self::body::Body;

@@ -10,12 +10,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{io, thread};
 
 use faultline_i18n::Catalog;
-use polib::message::{CatalogMessageMutView, MessageView};
 
-pub use self::repository::{Repository, mount};
-use self::repository::{repository, repository_root};
+pub use self::repository::{Repository, fall_back_to, mount};
+use self::repository::{checkout, sorted_names};
 use crate::compiler::{
-    CompileError, Translation, TranslationProblem, compile, glossary_entries, outline_entry,
+    CompileError, Translation, TranslationProblem, compile, glossary_entries, outline_entry, parse_po,
 };
 use crate::lesson::Lesson;
 use crate::{glossary, sandbox};
@@ -45,9 +44,9 @@ impl LessonFile {
         name.split_once('.').map_or((name, None), |(slug, language)| (slug, Some(language)))
     }
 
-    /// Returns the file's location on disk.
-    pub fn location(&self) -> PathBuf {
-        repository_root().join(&self.path)
+    /// Returns the file's location on disk. Fails outside a checkout.
+    pub fn location(&self) -> io::Result<PathBuf> {
+        Ok(checkout()?.join(&self.path))
     }
 
     /// Compiles the file as a lesson.
@@ -80,27 +79,29 @@ pub fn interface_languages() -> Vec<String> {
     names.iter().filter_map(|name| name.strip_suffix(".po")).map(str::to_owned).collect()
 }
 
-fn sorted_names(dir: &str) -> io::Result<Vec<String>> {
-    let mut names = repository().list(dir)?;
-    names.sort();
-    Ok(names)
+/// Reads the finished translations of the interface from `locales/<language>.po`.
+///
+/// # Errors
+///
+/// Fails if the file is missing or malformed.
+pub fn interface_messages(language: &str) -> Result<polib::catalog::Catalog, CompileError> {
+    let path = interface_path(language);
+    let text = repository::read(&path).map_err(|error| file_error(&path, error.to_string()))?;
+    parse_po(&text).map_err(|message| file_error(&path, message))
 }
 
-/// Loads the translations of the interface from `locales/<language>.po`. Their memory is never freed.
+fn interface_path(language: &str) -> String {
+    format!("locales/{language}.po")
+}
+
+/// Compiles the [`interface_messages`] for `tr!`. Their memory is never freed.
 ///
 /// # Errors
 ///
 /// Fails if the file is missing or malformed.
 pub fn interface_catalog(language: &str) -> Result<Catalog, CompileError> {
-    let path = format!("locales/{language}.po");
-    let error = |message: String| file_error(&path, message);
-    let mut catalog =
-        polib::po_file::parse(&repository_root().join(&path)).map_err(|cause| error(cause.to_string()))?;
-    for mut message in catalog.messages_mut() {
-        if !message.is_translated() || message.is_fuzzy() {
-            message.delete();
-        }
-    }
+    let catalog = interface_messages(language)?;
+    let error = |message: String| file_error(&interface_path(language), message);
     // polib can only write the compiled form to a file.
     let compiled = std::env::temp_dir().join(format!("faultline-{}.mo", std::process::id()));
     polib::mo_file::write(&catalog, &compiled).map_err(|cause| error(cause.to_string()))?;
@@ -194,7 +195,7 @@ fn read_files(filter: fn(&str) -> bool) -> io::Result<Vec<LessonFile>> {
         let dir = format!("{CONTENT_DIR}/{dir}");
         for name in sorted_names(&dir)?.iter().filter(|name| name.ends_with(".md") || name.ends_with(".po")) {
             let path = format!("{dir}/{name}");
-            files.push(LessonFile { text: repository().read(&path)?, path });
+            files.push(LessonFile { text: repository::read(&path)?, path });
         }
     }
     Ok(files)
@@ -277,13 +278,13 @@ pub fn read_content_file(file: &str) -> String {
     read_repository_file(&format!("{CONTENT_DIR}/{file}"))
 }
 
-/// Reads a file relative to the repository root. A missing file is empty, since the command also works without a checkout.
+/// Reads a file relative to the repository root. A missing file is empty.
 ///
 /// # Panics
 ///
 /// Panics if the file exists but can't be read.
 pub fn read_repository_file(path: &str) -> String {
-    match repository().read(path) {
+    match repository::read(path) {
         Ok(text) => text,
         Err(error) if error.kind() == io::ErrorKind::NotFound => String::new(),
         Err(error) => panic!("cannot read {path}: {error}"),

@@ -38,7 +38,7 @@ pub use lesson::{
 };
 pub use outline::search::{Hit, IndexEntry, ResultGroup, ResultKind, fold_letter, index_file};
 pub use outline::{
-    Chapter, LearningPath, LessonEntry, Query, SITE_LINKS, all_lessons, chapters, find_lesson, init_outline,
-    learning_paths, parse_outline, picture_file,
+    Chapter, LearningPath, LessonEntry, Query, SITE_LINKS, all_lessons, chapters, find_lesson, footer_links,
+    init_outline, learning_paths, parse_outline, picture_file,
 };
 pub use prose::{Block, Href, Inline, InvalidHref, plain_text, word_count};

@@ -303,6 +303,7 @@ const SAMPLES: [&str; 6] = [
 
 static FIXTURES: LazyLock<Vec<String>> = LazyLock::new(|| {
     let mut paths: Vec<_> = fs::read_dir(fixture_dir()).unwrap().map(|entry| entry.unwrap().path()).collect();
+    paths.retain(|path| !path.ends_with(".DS_Store"));
     paths.sort();
     paths.iter().map(|path| fs::read_to_string(path).unwrap()).collect()
 });

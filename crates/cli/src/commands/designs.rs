@@ -1,9 +1,8 @@
 //! `faultline designs`: attacks every design in a lesson's design steps, and stores the attacks.
 
 use std::fmt::{self, Write};
-use std::path::PathBuf;
 
-use faultline_course::{DesignTask, Lesson, Verdict, content};
+use faultline_course::{DesignTask, Lesson, Verdict};
 use faultline_player::attack::Attack;
 use faultline_verify::designs;
 use miette::{IntoDiagnostic, Result, WrapErr, miette};
@@ -127,10 +126,8 @@ impl fmt::Display for StepReport {
 
 /// Replaces the attacks at the end of a lesson's file.
 fn write_attacks(slug_or_path: &str, reports: &[StepReport]) -> Result<()> {
-    let mut files = [content::files(), content::puzzle_files()].into_iter().flatten().flatten();
-    let built_in = files.find(|file| file.slug() == slug_or_path);
-    let path = built_in.map_or_else(|| PathBuf::from(slug_or_path), |file| file.location());
-    let old = input::read(&path)?.replace("\r\n", "\n");
+    let path = input::editable_lesson(slug_or_path)?;
+    let old = input::read(&path)?;
     let lesson = old.split(DesignTask::ATTACKS_HEADING).next().unwrap_or_default().trim_end();
     let mut text = format!("{lesson}\n{}", DesignTask::ATTACKS_HEADING);
     for StepReport { checksum, designs, .. } in reports {

@@ -1,7 +1,6 @@
 //! `faultline puzzles`: lists the puzzles, proves their pars, measures their difficulty, and generates their variants.
 
 use std::fmt::{self, Write};
-use std::path::PathBuf;
 
 use faultline_course::{Lesson, Puzzle, Variant, content};
 use faultline_player::moves::move_keys;
@@ -118,10 +117,8 @@ fn load_puzzle(slug_or_path: &str) -> Result<Lesson> {
 
 /// Replaces the variants at the end of a puzzle's file.
 fn write_variants(slug_or_path: &str, variants: &[Variant]) -> Result<()> {
-    let built_in =
-        content::puzzle_files().unwrap_or_default().into_iter().find(|file| file.slug() == slug_or_path);
-    let path = built_in.map_or_else(|| PathBuf::from(slug_or_path), |file| file.location());
-    let old = input::read(&path)?.replace("\r\n", "\n");
+    let path = input::editable_lesson(slug_or_path)?;
+    let old = input::read(&path)?;
     let puzzle = old.split(Puzzle::VARIANTS_HEADING).next().unwrap_or_default().trim_end();
     let mut text = format!("{puzzle}\n{}\n```variants\n", Puzzle::VARIANTS_HEADING);
     for Variant { par, opening } in variants {

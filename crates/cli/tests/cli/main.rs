@@ -6,4 +6,5 @@ mod grade;
 mod history;
 mod lab;
 mod simulate;
+mod standalone;
 mod test;

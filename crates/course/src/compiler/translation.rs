@@ -11,8 +11,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::BufWriter;
 
+use faultline_model::text::normalize;
 use polib::catalog::Catalog;
-use polib::message::Message;
+use polib::message::{CatalogMessageMutView, Message, MessageView};
 use polib::metadata::CatalogMetadata;
 use serde_json::Value;
 
@@ -83,6 +84,20 @@ impl TranslationProblem {
     }
 }
 
+/// Parses a PO file, and removes its empty and fuzzy entries. The error is the parser's message.
+pub(crate) fn parse_po(text: &str) -> Result<Catalog, String> {
+    // polib panics on CRLF, and on the empty comment that some editors start the file with.
+    let text = normalize(text);
+    let mut catalog = polib::po_file::parse_from_reader(text.trim_start_matches("#\n").as_bytes())
+        .map_err(|error| error.to_string())?;
+    for mut message in catalog.messages_mut() {
+        if !message.is_translated() || message.is_fuzzy() {
+            message.delete();
+        }
+    }
+    Ok(catalog)
+}
+
 impl Translation {
     /// Creates a translation with no entries.
     pub fn new(language: &str) -> Translation {
@@ -95,11 +110,8 @@ impl Translation {
     ///
     /// Returns the parser's message if `po` is malformed or has no header.
     pub fn parse(language: &str, po: &str) -> Result<Translation, String> {
-        // Some editors start the file with an empty comment, which makes polib panic.
-        let po = po.trim_start_matches("#\n");
-        let catalog = polib::po_file::parse_from_reader(po.as_bytes()).map_err(|error| error.to_string())?;
         let mut translation = Translation::new(language);
-        for message in catalog.messages().filter(|message| message.is_translated() && !message.is_fuzzy()) {
+        for message in parse_po(po)?.messages() {
             let is_value = message.msgctxt() == Some(VALUE_CONTEXT);
             let entries = if is_value { &mut translation.values } else { &mut translation.texts };
             let translated = message.msgstr().map_err(|error| error.to_string())?;
