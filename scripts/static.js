@@ -21,11 +21,12 @@
   /** Swaps in the page's templates for `language`. See crates/site/src/pages/translated.rs. */
   const translate = (language) => {
     const templates = [...document.querySelectorAll('template[data-for]')].filter(({ lang }) => lang === language);
-    const [header, body] = ['.site-head', '#prose'].map((target) => templates.find(({ dataset }) => dataset.for === target));
+    const [header, body, footer] = ['.site-head', '#prose', '.site-foot'].map((target) => templates.find(({ dataset }) => dataset.for === target));
     if (!header) return;
     const prose = document.getElementById('prose');
     document.documentElement.lang = language;
     document.querySelector('.site-head').replaceChildren(header.content);
+    document.querySelector('.site-foot').replaceChildren(footer.content);
     if (body) {
       document.title = body.dataset.title;
       prose.replaceChildren(body.content);

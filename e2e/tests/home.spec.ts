@@ -190,3 +190,12 @@ for (const path of ['?q=clock', 'glossary/', 'sandbox/']) {
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(page.viewportSize()!.width);
   });
 }
+
+test('footers link to the license notices', async ({ page }) => {
+  for (const [path, name] of [['./', 'Licenses'], ['glossary/?lang=es', 'Licencias']]) {
+    await page.goto(path);
+    const url = await page.getByRole('contentinfo').getByRole('link', { name }).evaluate((link: HTMLAnchorElement) => link.href);
+    const notices = await (await page.request.get(url)).text();
+    for (const text of ['leptos@', '@codemirror/view@', 'Fabrice Bellard', 'Figtree']) expect(notices).toContain(text);
+  }
+});

@@ -37,6 +37,7 @@ async function buildHtml(slugs, title, customLesson) {
   head.prepend(create('base', { href: document.baseURI }));
   head.prepend(create('meta', { 'http-equiv': 'Content-Security-Policy', content: CONTENT_SECURITY_POLICY }));
   head.prepend(create('meta', { charset: 'utf-8' }));
+  head.append(create('link', { rel: 'license', href: 'assets/NOTICES.txt' }));
   head.append(create('style', {}, await inlineFonts(await fetchText(SITE.style))));
   head.append(create('script', { type: 'importmap' }, JSON.stringify({ imports: await inlineModules() })));
   if (slugs.length > 1) page.title = `${title} · Faultline`;

@@ -15,6 +15,7 @@ use search::Search;
 
 use crate::platform::exchange::{Exchange, ExchangeStatusBar};
 use crate::platform::language;
+use crate::platform::location::{build_name, repository_url};
 use crate::platform::page_url::PageKind;
 use crate::platform::progress::ProgressStore;
 use crate::ui::widgets::ThemeButton;
@@ -108,6 +109,9 @@ fn render_design_links(search: Search) -> View {
 }
 
 fn render_footer() -> View {
+    let link = |(label, url)| view! { <a href=url>{translate(label)}</a> };
+    let about =
+        faultline_course::footer_links(repository_url().as_deref()).into_iter().map(link).collect_view();
     view! {
         <footer class="home-foot">
             <p>
@@ -131,6 +135,7 @@ fn render_footer() -> View {
                     Some(_) => view! { <a href="./?lang=en" lang="en">"English"</a> },
                 }}
             </p>
+            <p><b>{format!("Faultline {}", build_name())}</b>{about}</p>
         </footer>
     }
 }

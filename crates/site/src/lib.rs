@@ -10,3 +10,14 @@ pub mod solutions;
 
 pub use manifest::Manifest;
 pub use pages::{DataFile, Page, pages, puzzle_messages, teach_messages};
+
+/// The facts about a build that aren't in the source files.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct BuildInfo<'a> {
+    /// The version and the commit, such as `0.1.0+9d9076a2`.
+    pub name: &'a str,
+    /// The URL of the source code, if it's known.
+    pub repository: Option<&'a str>,
+    /// Whether to do the work that takes too long to repeat on every save.
+    pub is_release: bool,
+}

@@ -4,7 +4,8 @@ use faultline_course::{Lesson, LessonPart, SCREEN_CHUNK, figure_chunk, glossary}
 use faultline_model::text::escape;
 use serde::Serialize;
 
-use crate::pages::{Page, not_found, site_header, teach_messages};
+use crate::BuildInfo;
+use crate::pages::{Page, not_found, site_footer, site_header, teach_messages};
 
 /// The pages that are static text and don't load the app.
 const STATIC_PAGES: &[&str] =
@@ -33,26 +34,30 @@ struct Entry {
 
 impl Manifest {
     /// Describes `pages` and the 404 page.
-    pub fn new(pages: &[Page]) -> Manifest {
+    pub fn new(pages: &[Page], build: BuildInfo<'_>) -> Manifest {
         let definitions = glossary::entries().iter().map(|entry| entry.definition.as_str());
         // The app may share the short ones.
         let sentences = teach_messages().filter(|text| text.ends_with('.'));
         Manifest {
-            pages: pages.iter().map(|page| Entry::new(page, STATIC_PAGES.contains(&&*page.path))).collect(),
-            not_found: Entry::new(&not_found(), true),
+            pages: pages
+                .iter()
+                .map(|page| Entry::new(page, STATIC_PAGES.contains(&&*page.path), build))
+                .collect(),
+            not_found: Entry::new(&not_found(), true, build),
             static_messages: definitions.chain(sentences).collect(),
         }
     }
 }
 
 impl Entry {
-    fn new(page: &Page, is_static: bool) -> Entry {
-        let header = if is_static { site_header(&page.path) } else { String::new() };
+    fn new(page: &Page, is_static: bool, build: BuildInfo<'_>) -> Entry {
+        let (header, footer) =
+            if is_static { (site_header(&page.path), site_footer(build)) } else { Default::default() };
         Entry {
             path: page.path.clone(),
             title: escape(&page.title),
             description: escape(&page.description),
-            body: format!("{header}<main id=\"prose\">\n{}\n</main>\n", page.html.trim()),
+            body: format!("{header}<main id=\"prose\">\n{}\n</main>\n{footer}", page.html.trim()),
             is_static,
             chunks: if is_static { vec![] } else { startup_chunks(page) },
         }
@@ -93,7 +98,7 @@ mod tests {
             protocol: protocol.map(str::to_owned),
             data: vec![],
         };
-        Manifest::new(&[page]).pages.remove(0)
+        Manifest::new(&[page], BuildInfo::default()).pages.remove(0)
     }
 
     #[test]
@@ -118,7 +123,20 @@ mod tests {
     }
 
     #[test]
+    fn the_footer_links_to_a_repository_only_if_the_build_knows_one() {
+        let footer = |repository| site_footer(BuildInfo { repository, ..BuildInfo::default() });
+        assert!(entry("sandbox/", None).body.ends_with(&footer(None)));
+        assert!(footer(None).contains("assets/NOTICES.txt") && !footer(None).contains("/issues"));
+        assert!(footer(Some("https://example.org/f")).contains("href=\"https://example.org/f/issues\""));
+    }
+
+    #[test]
     fn not_found_page_is_translated() {
-        assert!(Manifest::new(&[]).not_found.body.contains("<template lang=\"es\" data-for=\"#prose\""));
+        assert!(
+            Manifest::new(&[], BuildInfo::default())
+                .not_found
+                .body
+                .contains("<template lang=\"es\" data-for=\"#prose\"")
+        );
     }
 }

@@ -22,7 +22,9 @@ mod translated;
 use std::fmt::Write as _;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
-use faultline_course::{Block, CompileError, Inline, Lesson, SITE_LINKS, Step, content, sandbox};
+use faultline_course::{
+    Block, CompileError, Inline, Lesson, SITE_LINKS, Step, content, footer_links, sandbox,
+};
 use faultline_i18n::msg;
 use faultline_model::KnobKind;
 use faultline_model::text::escape;
@@ -30,6 +32,7 @@ use faultline_model::text::escape;
 pub use self::puzzles::puzzle_messages;
 pub use self::teach::teach_messages;
 use self::translated::{Messages, with_translations};
+use crate::BuildInfo;
 
 /// The relative path and the content of a file in a page's directory.
 pub type DataFile = (String, Vec<u8>);
@@ -52,7 +55,7 @@ pub struct Page {
 }
 
 /// Generates all pages of the site. Fails if a lesson doesn't compile or a translation doesn't parse.
-pub fn pages() -> Result<Vec<Page>, CompileError> {
+pub fn pages(build: BuildInfo<'_>) -> Result<Vec<Page>, CompileError> {
     let lessons = content::lessons()?;
     let translations = content::translations()?;
     let (mut pages, mut translated) = (vec![], vec![]);
@@ -119,7 +122,7 @@ pub fn pages() -> Result<Vec<Page>, CompileError> {
     home.data.extend(search::files(&campaign, &incidents));
     home.html.push_str(&outline_html(&home::detailed_outline(&outline, &lessons, &translations)));
     pages.extend([home, glossary::page(&lessons), sandboxes::page(&lessons, &sandbox_lessons)]);
-    pages.extend([puzzles::map(&campaign), teach::page(&lessons, &translated, &campaign)]);
+    pages.extend([puzzles::map(&campaign), teach::page(&lessons, &translated, &campaign, build)]);
     pages.extend([incidents::index(&incidents), guide::page()]);
     pages.extend(lab::pages().into_iter().chain(design::pages(&titles)));
     Ok(pages)
@@ -142,10 +145,23 @@ pub(crate) fn site_header(path: &str) -> String {
     };
     let translation = |text: &Messages| {
         let notice = text.get(msg!("This page is only available in English."));
-        text.template(".site-head", ("notice", notice), &content(text))
+        text.template(".site-head", Some(("notice", notice)), &content(text))
     };
     let translations: String = Messages::all().iter().map(translation).collect();
     format!("{translations}<header class=\"site-head\">{}</header>\n", content(&Messages::default()))
+}
+
+/// Renders the footer of a static page, followed by its translations.
+pub(crate) fn site_footer(build: BuildInfo<'_>) -> String {
+    let content = |text: &Messages| {
+        let link =
+            |(label, url): (&str, String)| format!("<a href=\"{}\">{}</a>", escape(&url), text.html(label));
+        let links: String = footer_links(build.repository).into_iter().map(link).collect();
+        format!("<span>Faultline {}</span>{links}", escape(build.name))
+    };
+    let translation = |text: &Messages| text.template(".site-foot", None, &content(text));
+    let translations: String = Messages::all().iter().map(translation).collect();
+    format!("<footer class=\"site-foot\">{}</footer>\n{translations}", content(&Messages::default()))
 }
 
 /// Renders the 404 page, which has no path of its own.
@@ -337,7 +353,7 @@ mod tests {
 
     use super::*;
 
-    static PAGES: LazyLock<Vec<Page>> = LazyLock::new(|| pages().unwrap());
+    static PAGES: LazyLock<Vec<Page>> = LazyLock::new(|| pages(BuildInfo::default()).unwrap());
 
     #[test]
     fn lessons_have_pages_and_links_resolve() {

@@ -11,7 +11,7 @@ use std::task::{Context, Poll, Waker};
 use faultline_course::{Lesson, content};
 use faultline_i18n::Catalog;
 use faultline_player::pictures;
-use faultline_site::{DataFile, Manifest, solutions};
+use faultline_site::{BuildInfo, DataFile, Manifest, solutions};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
@@ -40,10 +40,12 @@ fn run_jobs() -> Result<()> {
 /// Runs one job, which is a verb and its arguments.
 fn run(job: &[&str]) -> Result<()> {
     match *job {
-        ["pages", dist, manifest] => {
-            let pages = faultline_site::pages()?;
+        ["pages", dist, manifest, profile, name, ref repository @ ..] => {
+            let build =
+                BuildInfo { name, repository: repository.first().copied(), is_release: profile == "release" };
+            let pages = faultline_site::pages(build)?;
             pages.iter().for_each(|page| write_all(&format!("{dist}/{}", page.path), &page.data));
-            host::write(manifest, &serde_json::to_vec(&Manifest::new(&pages))?);
+            host::write(manifest, &serde_json::to_vec(&Manifest::new(&pages, build))?);
         }
         ["solve", dir, ref versions @ ..] => {
             write_all(

@@ -5,12 +5,14 @@ mod plan;
 use std::fmt::Write as _;
 
 use faultline_course::{Lesson, Syllabus, chapters, content};
+use faultline_homework::Build;
 use faultline_i18n::msg;
 use faultline_model::{Body, Hue};
 use faultline_scene::{Face, art};
 
 use super::translated::{Messages, with_translations};
 use super::{Page, escape, filter_html};
+use crate::BuildInfo;
 
 /// The text of the page, with `[[` and `]]` around each message, and `{name}` wherever something is generated.
 const TEMPLATE: &str = include_str!("teach.html");
@@ -30,8 +32,14 @@ fn template_messages() -> impl Iterator<Item = &'static str> {
 
 /// Generates the page. `translated` holds every translation of a lesson, and each element of `campaign` the
 /// versions of one puzzle, starting with English.
-pub(super) fn page(lessons: &[Lesson], translated: &[Lesson], campaign: &[Vec<Lesson>]) -> Page {
-    let body = |text: &Messages| body_html(text, lessons, translated, campaign);
+pub(super) fn page(
+    lessons: &[Lesson],
+    translated: &[Lesson],
+    campaign: &[Vec<Lesson>],
+    info: BuildInfo<'_>,
+) -> Page {
+    let build = if info.is_release { plan::describe_build(info.name, campaign) } else { Build::default() };
+    let body = |text: &Messages| body_html(text, lessons, translated, campaign, &build);
     Page {
         path: "teach/".to_owned(),
         title: "For teachers · Faultline".to_owned(),
@@ -43,7 +51,13 @@ pub(super) fn page(lessons: &[Lesson], translated: &[Lesson], campaign: &[Vec<Le
     }
 }
 
-fn body_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson], campaign: &[Vec<Lesson>]) -> String {
+fn body_html(
+    text: &Messages,
+    lessons: &[Lesson],
+    translated: &[Lesson],
+    campaign: &[Vec<Lesson>],
+    build: &Build,
+) -> String {
     let [file_mb, package_mb, chapter_mb] = handout_sizes_mb().unwrap_or_default();
     let notice = text.html(msg!(
         "Section and lecture titles are in English, and so are the notes on lessons that haven’t been translated."
@@ -74,7 +88,7 @@ fn body_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson], campaig
         ("chapter-mb", chapter_mb),
         ("language-notice", notice),
         ("filter", filter_html(text, msg!("Filter by topic, book section or lecture"))),
-        ("plan", plan::html(text, lessons, campaign)),
+        ("plan", plan::html(text, lessons, campaign, build)),
         ("map", map_html(text, lessons, translated, campaign)),
     ];
     let translate = |html: String, message| html.replace(&format!("[[{message}]]"), text.get(message));
@@ -227,7 +241,7 @@ mod tests {
         for lesson in lessons.iter().filter(|lesson| !lesson.draft) {
             assert!(lesson.notes.iter().any(|note| is_misconception(note)), "{} lists none", lesson.slug);
         }
-        let html = page(&lessons, &[], &[]).html;
+        let html = page(&lessons, &[], &[], BuildInfo::default()).html;
         assert_eq!(html.matches("<h4>Objectives</h4>").count(), lessons.len());
         assert!(handout_sizes_mb().is_some(), "docs/exporting.md no longer gives the three sizes");
     }
@@ -236,7 +250,7 @@ mod tests {
     fn a_translation_marks_what_stays_in_english() {
         let lessons = ["message-loss", "paxos"].map(|slug| content::lesson(slug).unwrap().unwrap());
         let translated = content::translated_lesson("message-loss", "es").unwrap().unwrap();
-        let html = page(&lessons, std::slice::from_ref(&translated), &[]).html;
+        let html = page(&lessons, std::slice::from_ref(&translated), &[], BuildInfo::default()).html;
         let (english, spanish) = crate::pages::translated::split(&html);
         assert!(!html.contains("[[") && !english.contains("site-notice") && spanish.contains("site-notice"));
         assert!(!spanish.contains("<h1>Teach with"));

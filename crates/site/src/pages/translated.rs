@@ -28,11 +28,8 @@ impl Messages {
 
     /// Reads a catalog. A malformed one has no messages; the build reports it when it compiles the catalogs.
     fn load(language: String) -> Messages {
-        let po = content::read_repository_file(&format!("locales/{language}.po"));
-        // Some editors start the file with an empty comment, which makes polib panic.
-        let catalog = polib::po_file::parse_from_reader(po.trim_start_matches("#\n").as_bytes());
+        let catalog = content::interface_messages(&language);
         let translations = (catalog.iter().flat_map(|catalog| catalog.messages()))
-            .filter(|message| message.is_translated() && !message.is_fuzzy())
             .filter_map(|message| Some((message.msgid().to_owned(), message.msgstr().ok()?.to_owned())))
             .collect();
         Messages { language, translations }
@@ -50,11 +47,11 @@ impl Messages {
 
     /// Wraps `html` in a template that replaces the content of the element `selector`. `data` is the name and
     /// the unescaped value of one more `data-` attribute.
-    pub(super) fn template(&self, selector: &str, data: (&str, &str), html: &str) -> String {
-        let (language, name, value) = (escape(&self.language), data.0, escape(data.1));
-        format!(
-            "<template lang=\"{language}\" data-for=\"{selector}\" data-{name}=\"{value}\">{html}</template>\n"
-        )
+    pub(super) fn template(&self, selector: &str, data: Option<(&str, &str)>, html: &str) -> String {
+        let data =
+            data.map(|(name, value)| format!(" data-{name}=\"{}\"", escape(value))).unwrap_or_default();
+        let language = escape(&self.language);
+        format!("<template lang=\"{language}\" data-for=\"{selector}\"{data}>{html}</template>\n")
     }
 }
 
@@ -64,7 +61,7 @@ pub(super) fn with_translations(title: &str, render: impl Fn(&Messages) -> Strin
     let mut html = render(&Messages::default());
     for text in Messages::all() {
         let title = format!("{} · Faultline", text.get(title));
-        html.push_str(&text.template("#prose", ("title", &title), &render(text)));
+        html.push_str(&text.template("#prose", Some(("title", &title)), &render(text)));
     }
     html
 }

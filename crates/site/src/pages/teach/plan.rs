@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use faultline_course::{Lesson, all_lessons, content};
-use faultline_homework::{Assignment, Item, Options};
+use faultline_homework::{Assignment, Build, Item, ItemSource, Options, PuzzleGrader, exercise_fingerprint};
 use faultline_i18n::msg;
 
 use crate::pages::translated::Messages;
@@ -23,12 +23,12 @@ const EXERCISE_POINTS: u32 = 10;
 
 /// Encodes an assignment's title and items, such as `puzzle/<slug>` and `lab/<slug>`, with their points, as a link to
 /// `homework/`. Returns `None` if they aren't a valid assignment.
-fn encode_assignment(title: &str, items: &[(String, u32)]) -> Option<String> {
+fn encode_assignment(title: &str, items: &[(String, u32)], build: &Build) -> Option<String> {
     let parse = |(item, points): &(String, u32)| Some((item.parse::<Item>().ok()?, *points));
     let weighted: Vec<_> = items.iter().map(parse).collect::<Option<_>>()?;
     let items = weighted.iter().map(|(item, _)| item.clone()).collect();
     let options = Options { weights: weighted.into_iter().collect(), ..Options::default() };
-    Some(Assignment::with_options(title, items, options).ok()?.to_link())
+    Some(Assignment::with_options(title, items, options).ok()?.made_with(build.clone()).to_link())
 }
 
 /// One block of `content/plan.txt`.
@@ -65,8 +65,22 @@ pub(super) fn titles() -> impl Iterator<Item = &'static str> {
     weeks().map(|week| week.title)
 }
 
+/// Computes the fingerprint of every item that the plan assigns, which takes seconds.
+pub(super) fn describe_build(name: &str, campaign: &[Vec<Lesson>]) -> Build {
+    let puzzles = weeks().flat_map(|week| week.puzzles(campaign)).filter_map(|versions| {
+        let fingerprint = PuzzleGrader::new(versions[0].clone()).fingerprint().ok()?;
+        Some((Item::Puzzle(versions[0].slug.clone()), fingerprint))
+    });
+    let exercises = weeks().filter_map(|week| {
+        let item = Item::Exercise(week.exercise?.0.to_owned());
+        let fingerprint = exercise_fingerprint(&ItemSource::new(&item, None, "")).ok()?;
+        Some((item, fingerprint))
+    });
+    Build::new(name, puzzles.chain(exercises))
+}
+
 /// Renders the plan. Each element of `campaign` has the versions of one puzzle, starting with English.
-pub(super) fn html(text: &Messages, lessons: &[Lesson], campaign: &[Vec<Lesson>]) -> String {
+pub(super) fn html(text: &Messages, lessons: &[Lesson], campaign: &[Vec<Lesson>], build: &Build) -> String {
     let week_html = |week: Week| {
         let title = text.get(msg!("Week {number}: {title}"));
         let title =
@@ -78,7 +92,7 @@ pub(super) fn html(text: &Messages, lessons: &[Lesson], campaign: &[Vec<Lesson>]
             escape(&title),
             lecture_html(text, &members),
             week.reading_html(text, &members),
-            week.assignment_html(text, &title, campaign),
+            week.assignment_html(text, &title, campaign, build),
         )
     };
     format!("<ol class=\"teach-plan\" role=\"list\">\n{}</ol>", weeks().map(week_html).collect::<String>())
@@ -136,7 +150,13 @@ impl Week {
         ranked.into_iter().map(|(_, index)| campaign[index].as_slice()).collect()
     }
 
-    fn assignment_html(&self, text: &Messages, title: &str, campaign: &[Vec<Lesson>]) -> String {
+    fn assignment_html(
+        &self,
+        text: &Messages,
+        title: &str,
+        campaign: &[Vec<Lesson>],
+        build: &Build,
+    ) -> String {
         let (mut items, mut list) = (vec![], vec![]);
         let details = |kind: &str, points: u32| {
             format!(
@@ -164,7 +184,7 @@ impl Week {
             items.push((format!("lab/{slug}"), EXERCISE_POINTS));
             list.push(format!("<li><a href=\"lab/{slug}/\" lang=\"en\">{name}</a> {details}</li>"));
         }
-        let actions = encode_assignment(title, &items).map(|link| {
+        let actions = encode_assignment(title, &items, build).map(|link| {
             let student = escape(&link);
             let editor = student.replacen("homework/", "homework/new/", 1);
             let context = format!("<span class=\"sr\">: {}</span>", escape(title));
