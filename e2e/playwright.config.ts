@@ -8,7 +8,7 @@ import { defineConfig, devices } from '@playwright/test';
 
 const site = process.env.FAULTLINE_SITE ?? 'http://127.0.0.1:4173/faultline/';
 const { port, pathname } = new URL(site);
-const xtask = process.env.FAULTLINE_XTASK ?? 'cargo xtask';
+const xtask = process.env.FAULTLINE_XTASK ? `"${process.env.FAULTLINE_XTASK}"` : 'cargo xtask';
 
 /** Finds Chrome or Chromium. If this returns `undefined`, Playwright uses its own build. */
 function findChrome(): string | undefined {
@@ -88,7 +88,8 @@ export default defineConfig({
     command: `${xtask} serve --no-build --port ${port} --base ${pathname}`,
     cwd: join(import.meta.dirname, '..'),
     url: site,
-    reuseExistingServer: !process.env.CI,
+    // Whatever answers there might be another checkout.
+    reuseExistingServer: false,
     timeout: 120_000,
   },
 });

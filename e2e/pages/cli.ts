@@ -1,9 +1,9 @@
 // Access to the native `faultline` command, for comparing its results with the browser's.
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 
 const root = join(import.meta.dirname, '..', '..');
-const target = process.env.CARGO_TARGET_DIR ?? join(root, 'target');
+const target = resolve(root, process.env.CARGO_TARGET_DIR ?? 'target');
 
 /** Returns the latest modification time of the CLI's source files. */
 function lastSourceChange(): number {

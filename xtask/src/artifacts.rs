@@ -10,6 +10,9 @@ use serde::Deserialize;
 
 use crate::shell::spawn;
 
+/// Cargo's environment variable that asks for colors even in a pipe.
+pub const COLOR_VAR: &str = "CARGO_TERM_COLOR";
+
 /// A `compiler-artifact` message; see "External Tools" in the Cargo Book.
 #[derive(Deserialize)]
 pub struct Artifact {
@@ -46,7 +49,9 @@ struct Diagnostic {
 /// Runs `cargo`, and calls `on_artifact` as each crate is finished. Prints the compiler's errors and warnings, and
 /// returns their number. Cargo repeats those of crates that are up to date.
 pub fn build(cargo: &mut Command, mut on_artifact: impl FnMut(Artifact)) -> Result<usize> {
-    let format = if std::io::stderr().is_terminal() { "json-diagnostic-rendered-ansi" } else { "json" };
+    let has_colors =
+        std::io::stderr().is_terminal() || std::env::var(COLOR_VAR).is_ok_and(|it| it == "always");
+    let format = if has_colors { "json-diagnostic-rendered-ansi" } else { "json" };
     let mut child = spawn(cargo.args(["--message-format", format]).stdout(Stdio::piped()))?;
     let lines = BufReader::new(child.stdout.take().context("Cargo has no output")?).lines();
     // A library and its unit tests have the same warnings.

@@ -18,9 +18,9 @@ pub fn po_files() -> Result<Vec<PathBuf>> {
 
 /// Reads a translation. Fails if it's malformed.
 pub fn parse(path: &Path) -> Result<Catalog> {
-    let text = fs::read_to_string(path)?;
-    // Some editors start the file with an empty comment, which makes polib panic.
-    let text = text.trim_start_matches("#\n");
+    // polib panics on CRLF, and on the byte order mark or empty comment that some editors start the file with.
+    let text = fs::read_to_string(path)?.replace("\r\n", "\n");
+    let text = text.trim_start_matches('\u{feff}').trim_start_matches("#\n");
     po_file::parse_from_reader(text.as_bytes()).with_context(|| format!("cannot parse {}", path.display()))
 }
 
@@ -53,6 +53,14 @@ mod tests {
     use polib::message::Message;
 
     use super::*;
+
+    #[test]
+    fn reads_a_catalog_that_was_saved_on_windows() -> Result<()> {
+        let (original, copy) = (root().join("locales/es.po"), tempfile::NamedTempFile::new()?);
+        fs::write(&copy, format!("\u{feff}{}", fs::read_to_string(&original)?.replace('\n', "\r\n")))?;
+        assert_eq!(parse(copy.path())?.count(), parse(&original)?.count());
+        Ok(())
+    }
 
     #[test]
     fn untranslated_and_omitted_messages_are_not_compiled() {

@@ -5,9 +5,11 @@
 
 mod artifacts;
 mod bench;
+mod notices;
 mod pages;
 mod pins;
 mod progress;
+mod provenance;
 mod scaffold;
 mod serve;
 mod setup;
@@ -36,11 +38,14 @@ enum Task {
     Serve(serve::Args),
     /// Build the site into dist/, ready for any static host
     Build(web::Args),
+    /// Run one of the hooks in Trunk.toml
+    #[command(hide = true)]
+    TrunkHook { stage: web::trunk::Hook },
     /// Check a commit with lints, native tests and browser tests, or a release with --full
     Test(test::Args),
     /// Run the project's custom lints
     Tidy,
-    /// Update the generated documentation and the translation catalogs
+    /// Update the generated documentation, the translation catalogs and the license notices
     Generate,
     /// Retake the README's screenshots from the current build in dist/
     Screenshots,
@@ -71,9 +76,10 @@ fn main() -> ExitCode {
         Task::Setup => setup::install_all(),
         Task::Serve(args) => serve::run(&args),
         Task::Build(args) => web::run(&args),
+        Task::TrunkHook { stage } => web::trunk::run_hook(stage),
         Task::Test(args) => test::run(&args),
         Task::Tidy => tidy::run(),
-        Task::Generate => test::update_generated_files(),
+        Task::Generate => notices::update().and_then(|()| test::update_generated_files()),
         Task::Screenshots => web::screenshots(),
         Task::Size => web::print_sizes(),
         Task::Bench(args) => bench::run(&args),

@@ -7,6 +7,10 @@ use std::sync::OnceLock;
 
 use anyhow::{Context, Result, bail};
 
+/// The extensions of the programs that Windows can start, in order of preference. Beside each `.cmd` file, npm installs
+/// a shell script without an extension, which it can't.
+const WINDOWS_SUFFIXES: &[&str] = &[".exe", ".cmd", ".bat"];
+
 /// Returns the repository root. Prefers the path that Cargo provides at run time, because the checkout may
 /// have moved since this binary was compiled.
 pub fn root() -> &'static Path {
@@ -44,7 +48,9 @@ pub fn remove_dir(dir: &Path) -> Result<()> {
 
 /// Creates a command that runs in the repository root with the pinned tools first on `PATH`.
 pub fn program(name: impl AsRef<OsStr>) -> Command {
-    let mut command = Command::new(name);
+    // On Windows, `Command` finds only `.exe` files by itself.
+    let found = name.as_ref().to_str().and_then(which);
+    let mut command = Command::new(found.unwrap_or_else(|| name.as_ref().into()));
     command.current_dir(root()).stdin(Stdio::null()).env("PATH", search_path());
     command
 }
@@ -63,8 +69,12 @@ fn search_path() -> OsString {
 
 /// Looks up an executable on `PATH`, including the pinned tools.
 pub fn which(name: &str) -> Option<PathBuf> {
-    std::env::split_paths(&search_path())
-        .flat_map(|dir| [dir.join(name), dir.join(format!("{name}.exe"))])
+    find_program(name, &search_path(), if cfg!(windows) { WINDOWS_SUFFIXES } else { &[""] })
+}
+
+fn find_program(name: &str, search_path: &OsStr, suffixes: &[&str]) -> Option<PathBuf> {
+    std::env::split_paths(search_path)
+        .flat_map(|dir| suffixes.iter().map(move |suffix| dir.join(format!("{name}{suffix}"))))
         .find(|file| file.is_file())
 }
 
@@ -96,6 +106,11 @@ pub fn capture(command: &mut Command) -> Option<String> {
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
+/// Returns what a program prints for `--version`, or `None` if it doesn't run.
+pub fn version_of(name: impl AsRef<OsStr>) -> Option<String> {
+    capture(program(name).arg("--version"))
+}
+
 fn command_line(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_stem().unwrap_or_default();
     let mut parts = vec![program.to_string_lossy().into_owned()];
@@ -117,4 +132,22 @@ pub fn exit_code(result: Result<()>) -> ExitCode {
 /// Returns `true` when running in continuous integration.
 pub fn in_ci() -> bool {
     std::env::var("CI").is_ok_and(|value| value == "true")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn windows_gets_npms_batch_file_instead_of_its_shell_script() -> Result<()> {
+        let dir = tempfile::tempdir()?;
+        for name in ["npm", "npm.cmd", "node.cmd", "node.exe", "script"] {
+            std::fs::write(dir.path().join(name), "")?;
+        }
+        let find = |name| find_program(name, dir.path().as_os_str(), WINDOWS_SUFFIXES);
+        assert_eq!(find("npm"), Some(dir.path().join("npm.cmd")));
+        assert_eq!(find("node"), Some(dir.path().join("node.exe")));
+        assert_eq!(find("script"), None);
+        Ok(())
+    }
 }

@@ -16,7 +16,7 @@ use clap::ValueEnum;
 use self::browser::{Build, SiteBuild};
 use self::native::Suite;
 use self::report::{Outcome, Report};
-use crate::setup::{self, Tool};
+use crate::setup::{self, Prerequisite, Tool};
 use crate::shell::{self, cargo};
 use crate::tidy;
 
@@ -35,9 +35,18 @@ pub struct Args {
     /// Run only the tests whose name contains this text, such as `player/pacing::` or `lab.spec`
     #[arg(long, value_name = "TEXT", requires = "only")]
     filter: Option<String>,
-    /// Instead of testing, pin each protocol's current digest. Use this after changing a protocol on purpose
-    #[arg(long, exclusive = true)]
-    update_digests: bool,
+    /// Instead of testing, pin the current digests. Use this after changing behavior on purpose
+    #[arg(long, exclusive = true, value_name = "OF", num_args = 0..=1, default_missing_value = "protocols")]
+    update_digests: Option<Digests>,
+}
+
+/// A set of `DIGEST` files.
+#[derive(Clone, Copy, ValueEnum)]
+enum Digests {
+    /// Each protocol's runs under faults (the default)
+    Protocols,
+    /// The judge's runs of each lab exercise
+    Lab,
 }
 
 /// A part of the checks that can run by itself.
@@ -49,6 +58,8 @@ enum Part {
     Native,
     /// Each kind of page and step in Chromium, on the development build
     Browser,
+    /// (full) A lesson in Chromium, built and served by plain `trunk serve`
+    Trunk,
     /// (full) Fault injection with every seed
     Seeds,
     /// (full) The remaining random plays of the lessons and puzzles
@@ -106,6 +117,7 @@ const STEPS: &[Step] = {
         ("Core tests in Chromium", &[Browser], |run| {
             browser::chromium(Build::Development, &run.filter, &mut run.report)
         }),
+        ("Plain Trunk", &[Trunk], |run| browser::trunk(&run.filter, &mut run.report)),
         ("All fault seeds", &[Seeds], |run| {
             run.start_build(Build::Release)?;
             run.suite.run_all_seeds(&mut run.report)
@@ -173,15 +185,22 @@ impl Run {
 
 /// Runs `cargo xtask test`.
 pub fn run(args: &Args) -> Result<()> {
-    if args.update_digests {
-        return update("all", "protocols/digests::", "FAULTLINE_UPDATE_DIGESTS");
+    let tier = if args.full { Part::value_variants() } else { FIRST_TIER };
+    let parts = if args.only.is_empty() { tier } else { &args.only };
+    let mut prerequisites = vec![Prerequisite::Node, Prerequisite::CCompiler, Prerequisite::Linters];
+    prerequisites.extend(parts.contains(&Part::Tutorial).then_some(Prerequisite::Git));
+    setup::require(&prerequisites)?;
+    if let Some(digests) = args.update_digests {
+        let (target, filter) = match digests {
+            Digests::Protocols => ("all", "protocols/digests::"),
+            Digests::Lab => ("lab", "lab/exercises::"),
+        };
+        return update(target, filter, "FAULTLINE_UPDATE_DIGESTS");
     }
     if let Some(slug) = &args.slug {
         return protocol::run(slug);
     }
     let start = Instant::now();
-    let tier = if args.full { Part::value_variants() } else { FIRST_TIER };
-    let parts = if args.only.is_empty() { tier } else { &args.only };
     let mut run =
         Run { parts: parts.to_vec(), filter: args.filter.clone().unwrap_or_default(), ..Run::default() };
     // This also verifies that Cargo.lock is up to date.
@@ -189,6 +208,10 @@ pub fn run(args: &Args) -> Result<()> {
     if run.includes(&[Part::Native]) {
         // Without these, the test that compares the lab's two JavaScript hosts is skipped.
         setup::ensure(&[Tool::WebPackages])?;
+    }
+    // apt installs a browser while the site compiles. A download is likelier to fail, so it comes first.
+    if run.includes(&[Part::Browser, Part::Trunk, Part::Release, Part::Engines]) && !setup::may_use_apt() {
+        setup::ensure(setup::BROWSER_TOOLS)?;
     }
     let steps: Vec<&Step> = STEPS.iter().filter(|(_, parts, _)| run.includes(parts)).collect();
     let result = (1..).zip(&steps).try_for_each(|(number, (name, _, step))| {

@@ -1,6 +1,7 @@
 //! `cargo xtask build`: builds the web app with Trunk, and then generates the site around it.
 
 mod compile;
+pub mod trunk;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,8 +12,9 @@ use anyhow::{Context, Result, bail};
 
 use crate::pages::{self, Generator};
 use crate::progress::{Progress, Stage};
-use crate::setup::{self, TARGET, Tool};
-use crate::shell::{self, cargo, in_ci, program, remove_dir, root, target_dir, which};
+use crate::provenance::is_plain_url;
+use crate::setup::{self, Prerequisite, TARGET, Tool};
+use crate::shell::{self, cargo, in_ci, program, remove_dir, root, target_dir};
 
 const DEVELOPMENT_STAGES: &[Stage] = &[
     Stage { name: "Downloading crates", typical_seconds: 10.0 },
@@ -38,13 +40,14 @@ pub struct Args {
     /// 404 page need it
     #[arg(long, value_name = "URL")]
     pub site: Option<String>,
+    /// Reuse the app from the last build, as `serve` does when only a lesson or a style has changed
+    #[arg(long, hide = true)]
+    pub pages_only: bool,
 }
 
 /// Installs any missing tools and builds the site into `dist/`.
 pub fn run(args: &Args) -> Result<()> {
-    build(args)?;
-    println!("\nThe site is in dist/. Copy that directory to any static host, under any path.");
-    Ok(())
+    if args.pages_only { generate_site(args) } else { build(args) }
 }
 
 /// Prints the download sizes of the last release build.
@@ -56,50 +59,43 @@ fn build_splitter() -> Result<PathBuf> {
     shell::build_tool("faultline-split", "faultline-split")
 }
 
-/// Returns the name of the Cargo profile.
+fn stages(release: bool) -> &'static [Stage] {
+    if release { RELEASE_STAGES } else { DEVELOPMENT_STAGES }
+}
+
+/// Returns the name of the Cargo profile, which `index.html` also selects.
 fn profile(release: bool) -> &'static str {
     if release { "release" } else { "web" }
 }
 
-/// Adds the flags that select a profile. `option` is the command's name for Cargo's `--profile`.
-fn with_profile<'a>(command: &'a mut Command, option: &str, release: bool) -> &'a mut Command {
-    if !release {
-        return command.args([option, profile(release)]);
-    }
+/// Makes Cargo or Trunk compile an app that can be split into chunks.
+fn enable_splitting(command: &mut Command) {
     // v0 mangling includes generic arguments in symbol names, which `cargo xtask size` relies on.
-    let flags = format!("-Csymbol-mangling-version=v0 {}", path_remap_flags());
-    command
-        .args(["--release", "--features", "split"])
-        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags)
+    let flags: Vec<String> = path_remap_flags().chain(["-Csymbol-mangling-version=v0".to_owned()]).collect();
+    // Unlike RUSTFLAGS, this variable allows spaces in paths.
+    command.args(["--features", "split"]).env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
 }
 
 /// Installs any missing tools, builds the app and the page generator, and generates the site in `dist/`.
-pub fn build(args: &Args) -> Result<()> {
-    let is_valid =
-        |site: &str| site.contains("://") && site.ends_with('/') && !site.contains(['"', '<', '>', '&']);
+fn build(args: &Args) -> Result<()> {
+    let is_valid = |site: &str| is_plain_url(site) && site.ends_with('/');
     if let Some(site) = args.site.as_ref().filter(|site| !is_valid(site)) {
         bail!("--site {site}: expected an absolute URL ending in /, such as https://example.org/faultline/");
     }
-    let (stages, tools) = if args.release {
-        (RELEASE_STAGES, setup::RELEASE_TOOLS)
-    } else {
-        (DEVELOPMENT_STAGES, setup::BUILD_TOOLS)
-    };
-    let progress = Progress::start(stages);
-    // These are the likeliest to fail on a new machine, which shouldn't take minutes to find out.
-    setup::ensure(&[Tool::WasmTarget, Tool::WebPackages])?;
-    shell::run(cargo().args(["fetch", "--quiet"]).args(in_ci().then_some("--locked")))
-        .context("failed to fetch crates")?;
+    let tools = if args.release { setup::RELEASE_TOOLS } else { setup::BUILD_TOOLS };
+    let progress = Progress::start(stages(args.release));
+    prepare()?;
 
     progress.next_stage();
     let splitter = thread::scope(|scope| {
         let tools =
             scope.spawn(|| setup::ensure(tools).and_then(|()| args.release.then(build_splitter).transpose()));
-        compile::run(args.release, &progress).and(tools.join().expect("installing tools doesn't panic"))
+        compile::run(args.release, args.release, &progress)
+            .and(tools.join().expect("installing tools doesn't panic"))
     })?;
 
     progress.next_stage();
-    run_trunk(args.release)?;
+    trunk::run(args.release)?;
     if let Some(splitter) = splitter {
         shell::run(program(splitter).arg("split").arg(app_dir(args.release)))?;
     }
@@ -107,7 +103,16 @@ pub fn build(args: &Args) -> Result<()> {
     progress.next_stage();
     generate_site(args)?;
     progress.finish();
+    println!("The site is in dist/.");
     Ok(())
+}
+
+/// Downloads what compiling needs. These steps are the likeliest to fail on a new machine, so they come first.
+fn prepare() -> Result<()> {
+    setup::require(&[Prerequisite::Node])?;
+    setup::ensure(&[Tool::WasmTarget, Tool::WebPackages])?;
+    shell::run(cargo().args(["fetch", "--quiet"]).args(in_ci().then_some("--locked")))
+        .context("failed to fetch crates")
 }
 
 /// Returns the directory of the compiled WebAssembly modules.
@@ -120,32 +125,13 @@ fn app_dir(release: bool) -> PathBuf {
     output_dir(release).join("app")
 }
 
-/// Runs Trunk offline, so that it cannot download an unpinned tool.
-fn run_trunk(release: bool) -> Result<()> {
-    let trunk = which("trunk").context("trunk is missing: run `cargo xtask setup`")?;
-    let mut command = program(trunk);
-    command
-        .args(["build", "--log", "warn", "--offline", "true", "--dist"])
-        .arg(app_dir(release))
-        .arg(root().join("index.html"));
-    with_profile(&mut command, "--cargo-profile", release);
-    // A Trunk backtrace would only bury the compiler's error.
-    command.env("RUST_BACKTRACE", "0");
-    // Trunk parses NO_COLOR as a boolean and rejects the conventional value 1.
-    if std::env::var_os("NO_COLOR").is_some() {
-        command.env("NO_COLOR", "true");
-    }
-    shell::run(&mut command)
-}
-
 /// Generates the site from the last [`build`]'s app and the current lessons, styles and scripts. If that fails, `dist/`
 /// is left as it was.
-pub fn generate_site(args: &Args) -> Result<()> {
+fn generate_site(args: &Args) -> Result<()> {
     let (staging, dist) = (root().join("dist.new"), root().join("dist"));
     remove_dir(&staging)?;
     copy_dir(&app_dir(args.release), &staging)?;
-    let generator = Generator { module: output_dir(args.release).join("page-generator.wasm") };
-    pages::run(&staging, &generator, args.release, args.site.as_deref())?;
+    generate_pages(&staging, args.release, args.site.as_deref())?;
     remove_dir(&dist)?;
     fs::rename(&staging, &dist)?;
     if args.release {
@@ -153,6 +139,12 @@ pub fn generate_site(args: &Args) -> Result<()> {
         shell::run(program("node").arg(root().join("xtask/src/pack.mjs")).arg(dist))?;
     }
     Ok(())
+}
+
+/// Turns Trunk's output in `dir` into the site.
+fn generate_pages(dir: &Path, release: bool, site_url: Option<&str>) -> Result<()> {
+    let generator = Generator { module: output_dir(release).join("page-generator.wasm") };
+    pages::run(dir, &generator, release, site_url)
 }
 
 fn copy_dir(from: &Path, to: &Path) -> Result<()> {
@@ -193,12 +185,10 @@ pub fn screenshots() -> Result<()> {
 
 /// Returns rustc flags that strip the Cargo registry path from panic messages, so that builds are
 /// reproducible and don't leak local paths.
-fn path_remap_flags() -> String {
+fn path_remap_flags() -> impl Iterator<Item = String> {
     let home = std::env::var_os("CARGO_HOME").map(PathBuf::from);
     let home = home.or_else(|| std::env::home_dir().map(|home| home.join(".cargo")));
     let sources = home.and_then(|home| home.join("registry/src").read_dir().ok());
     let registries = sources.into_iter().flatten().flatten().map(|registry| registry.path());
-    let flags = registries.map(|registry| format!("--remap-path-prefix={}/=", registry.display()));
-    // Cargo splits the variable on whitespace, so paths that contain any cannot be remapped.
-    flags.filter(|flag| !flag.contains(char::is_whitespace)).collect::<Vec<_>>().join(" ")
+    registries.map(|registry| format!("--remap-path-prefix={}/=", registry.display()))
 }

@@ -53,16 +53,17 @@ pub fn with_critical_styles(html: &str, style: &str) -> Result<String> {
 pub fn with_static_script(html: &str, script: &str, template: &str) -> Result<String> {
     let build =
         template.split('"').find(|value| value.starts_with("start-")).context("no start script found")?;
-    replace_once(
-        html,
-        "</head>",
-        &format!("<script src=\"{script}\" data-build=\"{build}\"></script></head>"),
-    )
+    with_head(html, &format!("<script src=\"{script}\" data-build=\"{build}\"></script>"))
 }
 
 /// Makes the page load the JavaScript module `script`.
 pub fn with_module(html: &str, script: &str) -> Result<String> {
-    replace_once(html, "</head>", &format!("<script type=\"module\" src=\"{script}\"></script></head>"))
+    with_head(html, &format!("<script type=\"module\" src=\"{script}\"></script>"))
+}
+
+/// Adds `elements` to the end of the page's head.
+pub fn with_head(html: &str, elements: &str) -> Result<String> {
+    replace_once(html, "</head>", &format!("{elements}</head>"))
 }
 
 /// Adapts a page for embedding: links open outside the iframe, the iframe may size itself to its content

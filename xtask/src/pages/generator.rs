@@ -8,6 +8,7 @@ use anyhow::{Context, Result, ensure};
 use xtask::files::{hash, list_files};
 
 use super::Manifest;
+use crate::provenance::Provenance;
 use crate::shell::{program, target_dir};
 
 /// A verb and its arguments, most of which are paths.
@@ -21,9 +22,17 @@ pub struct Generator {
 
 impl Generator {
     /// Writes every page's data files to `dist`, and returns the pages. Fails if a lesson doesn't compile.
-    pub(super) fn write_pages(&self, dist: &Path) -> Result<Manifest> {
+    pub(super) fn write_pages(
+        &self,
+        dist: &Path,
+        release: bool,
+        provenance: &Provenance,
+    ) -> Result<Manifest> {
         let manifest = self.module.with_extension("manifest.json");
-        self.run(&[vec!["pages".into(), dist.into(), manifest.clone()]])?;
+        let mut job = vec!["pages".into(), dist.into(), manifest.clone()];
+        job.extend([if release { "release" } else { "development" }, &provenance.name].map(PathBuf::from));
+        job.extend(provenance.repository.iter().map(PathBuf::from));
+        self.run(&[job])?;
         Ok(serde_json::from_slice(&fs::read(manifest)?)?)
     }
 
@@ -73,7 +82,7 @@ impl Generator {
         fs::write(&list, serde_json::to_vec(jobs)?)?;
         let mut node = program("node");
         node.arg("crates/site/src/generator/host.mjs").args([&self.module, &list]);
-        let status = node.status().context("cannot start node; install Node.js 20 or later")?;
+        let status = node.status().context("cannot start node")?;
         ensure!(status.success(), "the page generator failed; see the error above");
         Ok(())
     }

@@ -27,7 +27,9 @@ use serde::Deserialize;
 use xtask::files::{CHUNKS_FILE, Chunks, hash, walk};
 use xtask::locales;
 
+pub use self::document::with_head;
 pub use self::generator::Generator;
+use crate::provenance::Provenance;
 use crate::shell::root;
 
 /// Stylesheets needed for a lesson's first paint. The full bundle loads when the lesson starts playing.
@@ -88,14 +90,17 @@ impl Page {
 
 /// Turns `dist`, a copy of the built app, into the site. `site_url` is where it will be published, if known.
 pub fn run(dist: &Path, generator: &Generator, release: bool, site_url: Option<&str>) -> Result<()> {
+    let provenance = Provenance::detect();
     let (manifest, modules) = thread::scope(|scope| {
         let modules = scope.spawn(|| modules::bundle(dist));
-        (generator.write_pages(dist), modules.join().expect("bundling doesn't panic"))
+        (generator.write_pages(dist, release, &provenance), modules.join().expect("bundling doesn't panic"))
     });
     let (manifest, mut chunks) = (manifest?, Chunks::new());
-    if release {
+    if dist.join(CHUNKS_FILE).exists() {
         chunks = serde_json::from_slice(&fs::read(dist.join(CHUNKS_FILE))?)?;
         fs::remove_file(dist.join(CHUNKS_FILE))?;
+    }
+    if release {
         // Searching takes too long to repeat on every save, so only a release build has solutions.
         generator.solve_tasks(dist)?;
     }
@@ -103,7 +108,7 @@ pub fn run(dist: &Path, generator: &Generator, release: bool, site_url: Option<&
     for catalog in locales::compile(dist, &manifest.static_messages)? {
         generator.draw_pictures(dist, Some(&catalog), release)?;
     }
-    write_documents(dist, &manifest, &modules?, &chunks, site_url)?;
+    write_documents(dist, &manifest, &modules?, &chunks, release, &provenance, site_url)?;
     println!("  {} pages", manifest.pages.len() + 1);
     Ok(())
 }
@@ -115,6 +120,8 @@ fn write_documents(
     Manifest { pages, not_found, .. }: &Manifest,
     modules: &str,
     chunks: &Chunks,
+    release: bool,
+    provenance: &Provenance,
     site_url: Option<&str>,
 ) -> Result<()> {
     let index = dist.join("index.html");
@@ -130,6 +137,9 @@ fn write_documents(
     assets::copy_script(&root().join("scripts/first.js"), dist)?;
     assets::copy_script(&root().join("scripts/worksheet.js"), dist)?;
     let failure_script = assets::copy_script(&root().join("scripts/failure.js"), dist)?;
+    // A page from an earlier deployment imports this copy, because it can't know the current hash.
+    fs::create_dir_all(dist.join("latest"))?;
+    fs::copy(dist.join(&failure_script), dist.join("latest/failure.js"))?;
     let html = assets::catch_start_failure(&html, &failure_script)?;
     assets::report_caught_traps(dist)?;
     // Handouts import this copy. Pages have their own in the start script, which saves a request.
@@ -138,8 +148,6 @@ fn write_documents(
     let lab_files = own_files(chunks, &["lab"]);
     let unused = own_files(chunks, &["lab", "homework", "design"]);
     let handout = handout::write(&root().join("scripts/handout"), dist, &style, &protocols, &unused)?;
-    // Only release builds are split into chunks.
-    let release = !chunks.is_empty();
     let offer = language::write_offer(dist)?;
     let static_script = fs::read_to_string(root().join("scripts/static.js"))? + &offer;
     let static_script = assets::write_script("static", &static_script, dist)?;
@@ -165,6 +173,9 @@ fn write_documents(
         }
         if ["", "incidents/", "puzzles/", "sandbox/"].contains(&page.path.as_str()) {
             document = document::with_module(&document, &pictures_script)?;
+        }
+        if page.path.is_empty() || page.path.starts_with("homework/") {
+            document = with_head(&document, &provenance.meta_tags())?;
         }
         write_page(dist, page, &document)?;
     }

@@ -12,7 +12,7 @@ use crate::shell::{program, root};
 pub fn bundle(dist: &Path) -> Result<String> {
     let mut node = program("node");
     node.arg(root().join("xtask/src/bundle.mjs")).arg(dist).stderr(Stdio::inherit());
-    let output = node.output().context("cannot start node; install Node.js 20 or later")?;
+    let output = node.output().context("cannot start node")?;
     ensure!(output.status.success(), "failed to bundle scripts/modules/; see the error above");
     let files = String::from_utf8(output.stdout)?;
     Ok(format!(

@@ -6,16 +6,17 @@ use std::io::{BufRead, BufReader, Result, Write};
 use std::net::TcpStream;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
+
+use super::status::Status;
 
 /// A directory served under a base path.
 pub struct Site {
     pub root: PathBuf,
     /// The base path, which starts and ends with a slash.
     pub base: String,
-    /// A number that changes with every rebuild, if pages should reload themselves then.
-    pub build_number: Option<Arc<AtomicU64>>,
+    /// The state of the build, unless the directory is served as it is.
+    pub status: Option<Arc<Status>>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -57,22 +58,34 @@ impl Site {
         }
     }
 
-    fn respond(&self, writer: &mut TcpStream, target: &str, with_body: bool) -> Result<()> {
-        let build = self.build_number.as_ref().map(|number| number.load(Ordering::Relaxed).to_string());
-        match (&build, target.split('?').next()) {
-            (Some(build), Some("/.live/build")) => {
-                return send(writer, "200 OK", "text/plain", "", build.as_bytes(), with_body);
+    fn respond(&self, writer: &mut impl Write, target: &str, with_body: bool) -> Result<()> {
+        let status = self.status.as_deref().map(Status::snapshot);
+        match (&status, target.split('?').next()) {
+            (Some(status), Some("/.live/status")) => {
+                return send(
+                    writer,
+                    "200 OK",
+                    "application/json",
+                    "",
+                    &serde_json::to_vec(status)?,
+                    with_body,
+                );
             }
-            (Some(_), Some("/.live/reload.js")) => {
-                return send(writer, "200 OK", "text/javascript", "", include_bytes!("reload.js"), with_body);
+            (Some(_), Some("/.live/live.js")) => {
+                return send(writer, "200 OK", "text/javascript", "", include_bytes!("live.js"), with_body);
+            }
+            (Some(status), _) if status.build.is_none() => {
+                let log = status.log.replace('&', "&amp;").replace('<', "&lt;");
+                let page = include_str!("waiting.html").replace("{log}", &log);
+                return send(writer, "503 Service Unavailable", "text/html", "", page.as_bytes(), with_body);
             }
             _ => {}
         }
         match self.resolve(target) {
             Response::File(path) => {
                 let mut body = fs::read(&path)?;
-                if let Some(build) = build.filter(|_| path.ends_with("index.html")) {
-                    write!(body, "<script type=\"module\" src=\"/.live/reload.js?build={build}\"></script>")?;
+                if let Some(build) = status.and_then(|it| it.build).filter(|_| path.ends_with("index.html")) {
+                    write!(body, "<script type=\"module\" src=\"/.live/live.js?build={build}\"></script>")?;
                 }
                 send(writer, "200 OK", mime(&path), "", &body, with_body)
             }
@@ -118,7 +131,7 @@ fn with_query(path: &str, query: &str) -> String {
 /// Writes a response. Caching is disabled so that a reload shows the latest build. Any origin is allowed, as
 /// on most static hosts, so that the app can load inside a sandboxed iframe.
 fn send(
-    stream: &mut TcpStream,
+    stream: &mut impl Write,
     status: &str,
     content_type: &str,
     extra_headers: &str,
@@ -178,12 +191,41 @@ mod tests {
     use super::*;
 
     #[test]
+    fn answers_with_the_builds_output_until_there_is_a_site() -> Result<()> {
+        let (dir, status) = (tempfile::tempdir()?, Arc::new(Status::default()));
+        fs::write(dir.path().join("index.html"), "the site")?;
+        let site = Site { root: dir.path().to_owned(), base: "/".to_owned(), status: Some(status.clone()) };
+        let get = |target: &str| {
+            let mut response = vec![];
+            site.respond(&mut response, target, true)
+                .map(|()| String::from_utf8_lossy(&response).into_owned())
+        };
+        let build = |argument: &str| {
+            let mut command = crate::shell::cargo();
+            command.arg(argument);
+            status.run(command)
+        };
+        assert!(
+            get("/lesson/paxos/")?.contains("Building Faultline") && get("/")?.starts_with("HTTP/1.1 503")
+        );
+        assert!(!build("--<mistake") && get("/")?.contains("--&lt;mistake"));
+
+        assert!(build("--version") && get("/.live/status")?.contains(r#""failed":false"#));
+        let page = get("/")?;
+        assert!(page.starts_with("HTTP/1.1 200") && page.contains("the site<script"));
+        assert!(!build("--mistake") && get("/.live/status")?.contains(r#""failed":true"#));
+        assert_eq!(get("/")?, page);
+        assert!(build("--version") && get("/")? != page);
+        Ok(())
+    }
+
+    #[test]
     fn resolves_paths_like_a_static_host() {
         let root = std::env::temp_dir().join(format!("faultline-http-{}", std::process::id()));
         fs::create_dir_all(root.join("lesson/a b")).unwrap();
         fs::write(root.join("index.html"), "home").unwrap();
         fs::write(root.join("lesson/a b/index.html"), "lesson").unwrap();
-        let site = Site { root: root.clone(), base: "/f/".to_owned(), build_number: None };
+        let site = Site { root: root.clone(), base: "/f/".to_owned(), status: None };
 
         assert_eq!(site.resolve("/f/"), Response::File(root.join("index.html")));
         assert_eq!(site.resolve("/f"), Response::Redirect("/f/".to_owned()));

@@ -1,17 +1,18 @@
-//! `cargo xtask serve`: builds the site and serves `dist/`. Saving a source file rebuilds the site and reloads any open
-//! pages.
+//! `cargo xtask serve`: builds the site and serves `dist/`. Until the first build is done, every address shows its
+//! progress. Saving a source file rebuilds the site and reloads any open pages.
 
 mod http;
+mod status;
 mod watch;
 
 use std::net::TcpListener;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use anyhow::{Context, Result, ensure};
 
+use self::status::Status;
+use crate::setup::{self, Prerequisite};
 use crate::shell::root;
-use crate::web;
 
 /// The arguments of `cargo xtask serve`.
 #[derive(clap::Args)]
@@ -37,30 +38,21 @@ pub fn run(args: &Args) -> Result<()> {
         "--base {}: expected a path that starts and ends with a slash, such as /faultline/",
         args.base
     );
-    // Bind first, so that a port conflict is reported before a build that takes minutes.
     let listener = TcpListener::bind(("127.0.0.1", args.port))
         .with_context(|| format!("port {} is in use: choose another with --port", args.port))?;
-    // Starting from the process ID makes open pages reload when the server is restarted.
-    let build_number =
-        (!args.no_build).then(|| Arc::new(AtomicU64::new(u64::from(std::process::id()) << 32)));
-    if let Some(build_number) = build_number.clone() {
-        let (build, sources) = (web::Args { release: args.release, site: None }, watch::snapshot());
-        web::build(&build)?;
-        std::thread::spawn(move || {
-            watch::run(sources, &build, || {
-                build_number.fetch_add(1, Ordering::Relaxed);
-            })
-        });
+    let (dist, url) = (root().join("dist"), format!("http://{}{}", listener.local_addr()?, args.base));
+    let status = (!args.no_build).then(Arc::<Status>::default);
+    if let Some(status) = status.clone() {
+        setup::require(&[Prerequisite::Node])?;
+        println!("\n  Open {url} to follow the build. Press Ctrl+C to stop.\n");
+        let builder = watch::Builder { xtask: std::env::current_exe()?, release: args.release, status, url };
+        std::thread::spawn(move || builder.run());
+    } else {
+        ensure!(dist.join("index.html").is_file(), "dist/ is empty: run `cargo xtask build` first");
+        println!("\n  Faultline is ready: {url}\n  Press Ctrl+C to stop.\n");
     }
-    let dist = root().join("dist");
-    ensure!(dist.join("index.html").is_file(), "dist/ is empty: run `cargo xtask build` first");
 
-    let site = Arc::new(http::Site { root: dist, base: args.base.clone(), build_number });
-    println!("\n  Faultline is ready: http://127.0.0.1:{}{}", args.port, args.base);
-    println!(
-        "  Press Ctrl+C to stop.{}\n",
-        if args.no_build { "" } else { " Pages reload when you save a file." }
-    );
+    let site = Arc::new(http::Site { root: dist, base: args.base.clone(), status });
     for stream in listener.incoming() {
         let (stream, site) = (stream?, Arc::clone(&site));
         // Errors here are client disconnects and idle timeouts, which are expected.

@@ -3,11 +3,14 @@
 //! It polls modification times, which takes a few milliseconds for this repository and works on every file system.
 
 use std::collections::BTreeMap;
+use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
-use crate::shell::root;
-use crate::web;
+use super::status::Status;
+use crate::artifacts::COLOR_VAR;
+use crate::shell::{program, root};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -39,7 +42,7 @@ const COMPILED_SOURCES: &[&str] = &[
 ];
 
 /// The modification time of each source file, by its path within the repository.
-pub type Snapshot = BTreeMap<PathBuf, SystemTime>;
+type Snapshot = BTreeMap<PathBuf, SystemTime>;
 
 /// The work that a change calls for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,7 +52,7 @@ enum Rebuild {
 }
 
 /// Records the current state of the sources.
-pub fn snapshot() -> Snapshot {
+fn snapshot() -> Snapshot {
     let mut files = Snapshot::new();
     let mut paths: Vec<PathBuf> = SOURCES.iter().map(PathBuf::from).collect();
     while let Some(path) = paths.pop() {
@@ -90,33 +93,58 @@ fn rebuild_for(path: &Path) -> Option<Rebuild> {
     }
 }
 
-/// Rebuilds after every change since `built`, and calls `on_rebuilt` after each success. A failed build prints its
-/// error and leaves the previous site in place.
-pub fn run(mut built: Snapshot, args: &web::Args, on_rebuilt: impl Fn()) -> ! {
-    let mut failed = None;
-    loop {
-        std::thread::sleep(POLL_INTERVAL);
-        let current = snapshot();
-        let Some(rebuild) = required_rebuild(&built, &current) else { continue };
-        built = current;
-        let (rebuild, start) = (failed.take().unwrap_or(rebuild).max(rebuild), Instant::now());
-        let result = match rebuild {
-            Rebuild::Pages => web::generate_site(args),
-            Rebuild::Everything => web::build(args),
-        };
-        if let Err(error) = result {
-            failed = Some(rebuild);
-            eprintln!("\nerror: {error:#}\nStill serving the last good build.");
-        } else {
-            on_rebuilt();
-            println!("  rebuilt in {:.1} s", start.elapsed().as_secs_f32());
+/// The loop that keeps `dist/` up to date.
+pub struct Builder {
+    /// The path of this program.
+    pub xtask: PathBuf,
+    pub release: bool,
+    pub status: Arc<Status>,
+    /// The site's address.
+    pub url: String,
+}
+
+impl Builder {
+    /// Builds now, and after every change. A failed build leaves the previous site in place.
+    pub fn run(&self) -> ! {
+        let (mut built, mut failed) = (Snapshot::new(), None);
+        loop {
+            let current = snapshot();
+            if let Some(rebuild) = required_rebuild(&built, &current) {
+                let rebuild = failed.unwrap_or(rebuild).max(rebuild);
+                (built, failed) = (current, (!self.build(rebuild)).then_some(rebuild));
+            }
+            std::thread::sleep(POLL_INTERVAL);
         }
+    }
+
+    /// Returns `true` if the build succeeds.
+    fn build(&self, rebuild: Rebuild) -> bool {
+        let mut command = program(&self.xtask);
+        command.arg("build").args(self.release.then_some("--release"));
+        command.args((rebuild == Rebuild::Pages).then_some("--pages-only"));
+        command.envs(std::io::stdout().is_terminal().then_some((COLOR_VAR, "always")));
+        let (start, is_first) = (Instant::now(), self.status.snapshot().build.is_none());
+        let succeeded = self.status.run(command);
+        match (succeeded, is_first) {
+            (true, true) => {
+                println!("\n  Faultline is ready: {}\n  Pages reload when you save a file.\n", self.url)
+            }
+            (true, false) => println!("  rebuilt in {:.1} s", start.elapsed().as_secs_f32()),
+            (false, true) => println!("The build starts again when you save a file."),
+            (false, false) => println!("Still serving the last good build."),
+        }
+        succeeded
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn trunk_watches_the_same_sources() {
+        assert!(include_str!("../../../Trunk.toml").contains(&format!("watch = {SOURCES:?}")));
+    }
 
     #[test]
     fn compiles_only_if_code_has_changed() {

@@ -2,12 +2,12 @@
 //!
 //! Chromium is required. Firefox and WebKit are optional, and their tests are skipped if they're missing.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
 
 use super::report_installing;
-use crate::shell::{capture, program, root, run, which};
+use crate::shell::{capture, in_ci, program, root, run, version_of, which};
 
 /// The environment variable that overrides the path to Chrome.
 const CHROME_VAR: &str = "FAULTLINE_CHROME";
@@ -25,15 +25,39 @@ const CHROME_NAMES: &[&str] = &[
     "msedge",
 ];
 
-const MACOS_CHROME: &str = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome";
-const MACOS_FIREFOX: &str = "/Applications/Firefox.app/Contents/MacOS/firefox";
+/// The browsers that aren't on `PATH`, relative to a directory of applications on macOS or Windows.
+const CHROME_APPS: &[&str] = &[
+    "Google Chrome.app/Contents/MacOS/Google Chrome",
+    "Chromium.app/Contents/MacOS/Chromium",
+    "Microsoft Edge.app/Contents/MacOS/Microsoft Edge",
+    r"Google\Chrome\Application\chrome.exe",
+    r"Microsoft\Edge\Application\msedge.exe",
+];
+const FIREFOX_APPS: &[&str] = &["Firefox.app/Contents/MacOS/firefox", r"Mozilla Firefox\firefox.exe"];
 
-/// Returns the path to Chrome or Chromium.
+/// Returns the path to Chrome, Chromium or Edge.
 pub fn chrome() -> Option<PathBuf> {
-    let configured = std::env::var_os(CHROME_VAR).map(PathBuf::from);
-    let on_path = || CHROME_NAMES.iter().find_map(|name| which(name));
-    let candidate = configured.or_else(on_path).or_else(|| Some(PathBuf::from(MACOS_CHROME)));
-    candidate.filter(|path| path.is_file()).or_else(playwright_chromium)
+    let configured = std::env::var_os(CHROME_VAR).map(PathBuf::from).filter(|path| path.is_file());
+    configured
+        .or_else(|| find_browser(CHROME_NAMES, CHROME_APPS))
+        .or_else(|| playwright_chromium().filter(|path| starts(path)))
+}
+
+/// Returns the first browser that works, among the `names` on `PATH` and the installed `apps`.
+fn find_browser(names: &[&str], apps: &[&str]) -> Option<PathBuf> {
+    let windows = ["ProgramFiles", "ProgramFiles(x86)", "LocalAppData"]
+        .map(|it| std::env::var_os(it).map(PathBuf::from));
+    let macos =
+        [Some(PathBuf::from("/Applications")), std::env::home_dir().map(|home| home.join("Applications"))];
+    let installed =
+        apps.iter().flat_map(|app| windows.iter().chain(&macos).flatten().map(move |dir| dir.join(app)));
+    names.iter().copied().filter_map(which).chain(installed).find(|path| path.is_file() && starts(path))
+}
+
+/// Returns `false` if a browser lacks a library, or is one of Ubuntu's stubs that only say how to install the snap.
+fn starts(browser: &Path) -> bool {
+    // On Windows, `--version` opens a window.
+    cfg!(windows) || version_of(browser).is_some()
 }
 
 /// Returns the Chromium that `playwright install` put in the user's cache.
@@ -51,17 +75,23 @@ pub fn ensure_chrome() -> Result<()> {
         return Ok(());
     }
     report_installing("Chromium", "for the end-to-end tests");
-    if let Err(error) = apt_install(&[HEADLESS_SHELL]).or_else(|_| apt_install(&["chromium"])) {
+    // Unlike Playwright's download, a package brings the libraries that it needs. Ubuntu has only a snap.
+    if may_use_apt()
+        && let Err(error) = apt_install(&[HEADLESS_SHELL])
+    {
         println!("  couldn't install it with apt: {error:#}");
     }
-    if chrome().is_none() {
-        run(program("npx").current_dir(root().join("e2e")).args(["playwright", "install", "chromium"]))
-            .with_context(|| {
-                format!(
-                    "couldn't install a browser; install Chrome or Chromium, or set {CHROME_VAR} to its path"
-                )
-            })?;
+    if chrome().is_some() {
+        return Ok(());
     }
+    let remedy = format!("install Chrome, Chromium or Edge, or set {CHROME_VAR} to its path");
+    let mut download = program("playwright");
+    download.args(["install", "--no-shell", "chromium"]).args(may_use_apt().then_some("--with-deps"));
+    run(&mut download).with_context(|| format!("couldn't download a browser; {remedy}"))?;
+    ensure!(
+        chrome().is_some(),
+        "the downloaded browser doesn't start; run `npx playwright install-deps chromium` in e2e/, {remedy}"
+    );
     Ok(())
 }
 
@@ -100,12 +130,7 @@ impl Engine {
     pub fn find(self) -> Option<PathBuf> {
         let configured = std::env::var_os(self.path_var()).map(PathBuf::from);
         match self {
-            Engine::Firefox => {
-                let candidates = [which("firefox-esr"), which("firefox"), Some(PathBuf::from(MACOS_FIREFOX))];
-                // On Ubuntu, `firefox` can be a stub that only prints how to install the snap.
-                let works = |path: &PathBuf| capture(program(path).arg("--version")).is_some();
-                configured.or_else(|| candidates.into_iter().flatten().find(works))
-            }
+            Engine::Firefox => configured.or_else(|| find_browser(&["firefox-esr", "firefox"], FIREFOX_APPS)),
             // WebKitGTK has no headless mode, so it also needs a virtual display.
             Engine::WebKit => which("Xvfb").and(configured.or_else(|| which("WebKitWebDriver"))),
         }
@@ -139,13 +164,18 @@ fn check_path_var(name: &str) -> Result<()> {
     }
 }
 
+/// Returns `true` if we may install system packages. That `sudo` needs no password right now isn't a user's consent.
+pub fn may_use_apt() -> bool {
+    which("apt-get").is_some() && (is_root() || in_ci())
+}
+
+fn is_root() -> bool {
+    capture(program("id").arg("-u")).is_some_and(|id| id == "0")
+}
+
 fn apt_install(packages: &[&str]) -> Result<()> {
-    ensure!(which("apt-get").is_some(), "apt-get isn't available");
-    let is_root = capture(program("id").arg("-u")).is_some_and(|id| id == "0");
-    ensure!(
-        is_root || capture(program("sudo").args(["-n", "true"])).is_some(),
-        "installing packages requires root or passwordless sudo"
-    );
+    ensure!(may_use_apt(), "packages are only installed with apt, as root or in CI");
+    let is_root = is_root();
     let apt_get = || {
         let mut command = program(if is_root { "apt-get" } else { "sudo" });
         if !is_root {

@@ -3,17 +3,19 @@
 
 mod browser;
 mod download;
+mod prerequisites;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 
-pub use browser::{Engine, chrome};
+pub use browser::{Engine, chrome, may_use_apt};
+pub use prerequisites::{Prerequisite, require};
 
 use crate::pins;
 use crate::shell::{
-    binaryen_dir, build_tool, capture, cargo, program, root, run, target_dir, tools_dir, which,
+    binaryen_dir, build_tool, capture, cargo, program, root, run, target_dir, tools_dir, version_of, which,
 };
 
 /// The target that the app is compiled for.
@@ -31,6 +33,7 @@ pub enum Tool {
     TestPackages,
     WasmOpt,
     Chromium,
+    CargoAbout,
 }
 
 /// The tools for a development build.
@@ -45,6 +48,7 @@ pub const BROWSER_TOOLS: &[Tool] = &[Tool::TestPackages, Tool::Chromium];
 
 /// Runs `cargo xtask setup`.
 pub fn install_all() -> Result<()> {
+    require(&[Prerequisite::Node])?;
     ensure(&[RELEASE_TOOLS, BROWSER_TOOLS].concat())?;
     install_optional_engines()?;
     println!("\nReady. Run `cargo xtask serve` to view the site or `cargo xtask test` to test it.");
@@ -68,6 +72,7 @@ pub fn ensure(tools: &[Tool]) -> Result<()> {
             Tool::TestPackages => install_node_packages("e2e", "to test and optimize the site")?,
             Tool::WasmOpt => install_wasm_opt(),
             Tool::Chromium => browser::ensure_chrome()?,
+            Tool::CargoAbout => install_cargo_about()?,
         }
     }
     Ok(())
@@ -99,7 +104,17 @@ fn install_trunk() -> Result<()> {
         return Ok(());
     }
     report_installing(&name, "from source, which adds a few minutes");
-    compile_trunk()
+    // A debug build without default features takes a third of the time and does everything we need.
+    cargo_install(&format!("trunk@{}", pins::TRUNK), &["--debug", "--no-default-features"])
+}
+
+fn install_cargo_about() -> Result<()> {
+    let name = format!("cargo-about {}", pins::CARGO_ABOUT);
+    if has_version("cargo-about", &name) {
+        return Ok(());
+    }
+    report_installing(&name, "from source to collect the licenses, which takes a few minutes");
+    cargo_install(&format!("cargo-about@{}", pins::CARGO_ABOUT), &["--features=cli"])
 }
 
 /// Returns `true` if an `attempt` to install a prebuilt `command` left it working at `version`. Otherwise, says why not.
@@ -128,22 +143,13 @@ fn conda_install(conda: &Path, package: &str, prefix: &Path) -> Result<()> {
     run(command.arg(package))
 }
 
-/// Runs `cargo install` for Trunk, with a persistent target directory so that an interrupted build resumes.
-/// A debug build without default features takes a third of the time and does everything we need.
-fn compile_trunk() -> Result<()> {
-    let package = format!("trunk@{}", pins::TRUNK);
+/// Runs `cargo install` with a persistent target directory so that an interrupted build resumes.
+fn cargo_install(package: &str, flags: &[&str]) -> Result<()> {
     let mut command = cargo();
     command
-        .args([
-            "install",
-            "--quiet",
-            "--force",
-            "--locked",
-            "--debug",
-            "--no-default-features",
-            &package,
-            "--root",
-        ])
+        .args(["install", "--quiet", "--force", "--locked", package])
+        .args(flags)
+        .arg("--root")
         .arg(tools_dir())
         .arg("--target-dir")
         .arg(target_dir().join("tools-install"))
@@ -186,9 +192,7 @@ fn install_node_packages(directory: &str, purpose: &str) -> Result<()> {
         return Ok(());
     }
     report_installing(name, purpose);
-    if which("npm").is_none() {
-        bail!("npm not found; install Node.js 20 or later and try again");
-    }
+    require(&[Prerequisite::Node])?;
     let flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
     run(program("npm").current_dir(&path).arg("ci").args(flags))?;
     fs::write(stamp, lock)?;
@@ -211,7 +215,5 @@ fn install_wasm_opt() {
 
 /// Returns `true` if `name --version` prints exactly `expected`.
 fn has_version(name: &str, expected: &str) -> bool {
-    which(name)
-        .and_then(|path| capture(program(path).arg("--version")))
-        .is_some_and(|output| output == expected)
+    version_of(name).is_some_and(|output| output == expected)
 }

@@ -1,8 +1,10 @@
 //! Builds the site and runs the Playwright tests in `e2e/`.
 
 use std::fs::{self, File};
+use std::net::TcpListener;
 use std::path::PathBuf;
 use std::process::{Child, Command};
+use std::sync::LazyLock;
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
@@ -10,10 +12,14 @@ use anyhow::{Context, Result, ensure};
 
 use super::report::{Outcome, Report, TestResult};
 use crate::setup::{self, Engine, Tool};
-use crate::shell::{self, program, root, spawn, target_dir, which};
+use crate::shell::{self, program, root, spawn, target_dir};
 
-/// The site's URL during end-to-end tests. It has a base path, to catch links that only work at a host's root.
-const SITE_URL: &str = "http://127.0.0.1:4173/faultline/";
+/// The site's URL during end-to-end tests. It has a base path, to catch links that only work at a host's root, and a
+/// port that is free, so that another checkout can be tested at the same time.
+static SITE_URL: LazyLock<String> = LazyLock::new(|| {
+    let address = TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
+    format!("http://{}/faultline/", address.expect("the loopback interface has a free port"))
+});
 
 /// A kind of build of the site.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -39,7 +45,7 @@ impl SiteBuild {
         let file = File::create(&log)?;
         println!("  building the site in the background; see {}", log.display());
         let mut command = program(std::env::current_exe()?);
-        command.args(["build", "--site", SITE_URL]).args((build == Build::Release).then_some("--release"));
+        command.args(["build", "--site", &SITE_URL]).args((build == Build::Release).then_some("--release"));
         let process = spawn(command.stdout(file.try_clone()?).stderr(file))?;
         Ok(SiteBuild { process, log, browser: Some(thread::spawn(|| setup::ensure(setup::BROWSER_TOOLS))) })
     }
@@ -76,11 +82,24 @@ impl Drop for SiteBuild {
 /// Tests the site in `dist/`. A development build gets the tests tagged `@core`, and a release build gets all of them.
 pub fn chromium(build: Build, filter: &str, report: &mut Report) -> Result<Outcome> {
     let chrome = setup::chrome().context("Chromium not found; run `cargo xtask setup`")?;
-    shell::run(npx()?.args(["tsc", "--noEmit"]))?;
+    shell::run(e2e_tool("tsc").arg("--noEmit"))?;
     let mut command = playwright(filter)?;
     command
         .args(["--config", if build == Build::Release { "playwright.config.ts" } else { "core.config.ts" }]);
     run(command.env("FAULTLINE_CHROME", chrome), report).map(|()| Outcome::Passed)
+}
+
+/// Runs the tests in `e2e/trunk`, which start the pinned Trunk as a user would.
+pub fn trunk(filter: &str, report: &mut Report) -> Result<Outcome> {
+    setup::ensure(&[setup::BUILD_TOOLS, setup::BROWSER_TOOLS].concat())?;
+    let mut command = playwright(filter)?;
+    command
+        .args(["--config", "trunk"])
+        .env("FAULTLINE_CHROME", setup::chrome().context("Chromium not found")?);
+    // If its build failed, Trunk would serve an earlier one.
+    let dist = target_dir().join("trunk-site");
+    shell::remove_dir(&dist)?;
+    run(command.env("TRUNK_BUILD_DIST", dist), report).map(|()| Outcome::Passed)
 }
 
 /// Runs the tests in `e2e/engines` in all installed engines at once, since they mostly wait. The step counts as
@@ -115,11 +134,8 @@ fn run(playwright: &mut Command, report: &mut Report) -> Result<()> {
 }
 
 fn playwright(filter: &str) -> Result<Command> {
-    let mut command = npx()?;
-    command
-        .args(["playwright", "test"])
-        .env("FAULTLINE_SITE", SITE_URL)
-        .env("FAULTLINE_XTASK", std::env::current_exe()?);
+    let mut command = e2e_tool("playwright");
+    command.arg("test").env("FAULTLINE_SITE", &*SITE_URL).env("FAULTLINE_XTASK", std::env::current_exe()?);
     if !filter.is_empty() {
         let escape = |c: char| if r"\^$.*+?()[]{}|/".contains(c) { format!("\\{c}") } else { c.to_string() };
         command.args(["--pass-with-no-tests", "--grep", &filter.chars().map(escape).collect::<String>()]);
@@ -127,8 +143,9 @@ fn playwright(filter: &str) -> Result<Command> {
     Ok(command)
 }
 
-fn npx() -> Result<Command> {
-    let mut command = program(which("npx").context("npx not found; install Node.js 20 or later")?);
+/// Creates a command for one of the npm packages in `e2e/`.
+fn e2e_tool(name: &str) -> Command {
+    let mut command = program(name);
     command.current_dir(root().join("e2e"));
-    Ok(command)
+    command
 }

@@ -1,6 +1,5 @@
 //! Compiles the native tests, and runs and times any selection of them.
 
-use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::Mutex;
@@ -25,6 +24,9 @@ const CORPUS_VAR: &str = "FAULTLINE_CORPUS";
 
 /// The environment variable that selects the seeds for fault injection.
 const SEEDS_VAR: &str = "FAULTLINE_SEEDS";
+
+/// The room for test names on a command line. Windows limits one to 32,767 characters, and macOS to 1 MiB.
+const MAX_ARGUMENT_BYTES: usize = if cfg!(windows) { 30_000 } else { 500_000 };
 
 /// The text in the name of an ignored test that selects the step that runs it.
 const MARKERS: [&str; 6] = [CORPUS, PLAYS, PARS, SEARCHES, EXPERIMENTS, GENERATED];
@@ -133,8 +135,8 @@ impl Suite {
             return Ok(Outcome::Skipped(format!("{CORPUS_VAR} isn't set (see docs/testing.md)")));
         };
         // Tests run in their crate's directory, so a relative path wouldn't resolve.
-        let corpus =
-            fs::canonicalize(corpus).with_context(|| format!("{CORPUS_VAR} must name a directory"))?;
+        let corpus = std::path::absolute(corpus)?;
+        ensure!(corpus.is_dir(), "{CORPUS_VAR} must name a directory");
         self.run(|test| test.name.contains(CORPUS), &[(CORPUS_VAR, &corpus.to_string_lossy())], report)
     }
 
@@ -191,13 +193,22 @@ impl Binary {
     fn run(&self, select: impl Fn(&Test) -> bool, variables: &[(&str, &str)]) -> Result<Vec<TestResult>> {
         let selected = self.tests.iter().filter(|test| select(test));
         let names: Vec<&str> = selected.map(|test| &test.name[self.prefix.len()..]).collect();
+        let longest = names.iter().map(|name| name.len()).max().unwrap_or(0);
+        let mut results = vec![];
+        for batch in names.chunks(MAX_ARGUMENT_BYTES / (longest + 1)) {
+            results.extend(self.run_named(batch, variables)?);
+        }
+        Ok(results)
+    }
+
+    fn run_named(&self, names: &[&str], variables: &[(&str, &str)]) -> Result<Vec<TestResult>> {
         let mut command = self.command();
         command
             .envs(variables.iter().copied())
             .args(["--include-ignored", "--show-output", "--exact"])
-            .args(&names);
+            .args(names);
         let output = command.stderr(Stdio::inherit()).output()?;
-        let results = read_results(&self.prefix, &names, &String::from_utf8_lossy(&output.stdout));
+        let results = read_results(&self.prefix, names, &String::from_utf8_lossy(&output.stdout));
         let (label, passed) =
             (self.prefix.clone() + &self.tests[0].target, results.iter().filter(|it| it.passed).count());
         let elapsed = format_duration(results.iter().map(|result| result.elapsed).sum());

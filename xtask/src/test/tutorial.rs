@@ -38,13 +38,14 @@ pub fn run() -> Result<()> {
     let (checkout, target) = (scratch.join("checkout"), scratch.join("target"));
     copy_sources(&checkout)?;
     copy_artifacts(&target)?;
-    let command = |script: &str| -> Command {
-        let mut command = program("sh");
-        command.args(["-ec", script]).current_dir(&checkout);
-        command.env("CARGO_TARGET_DIR", &target).env("GIT_CONFIG_GLOBAL", "/dev/null");
+    let command = |line: &str| -> Command {
+        let words = split_words(line);
+        let mut command = program(words[0]);
+        command.args(&words[1..]).current_dir(&checkout);
+        command.env("CARGO_TARGET_DIR", &target).env("GIT_CONFIG_GLOBAL", scratch.join("no-gitconfig"));
         command
     };
-    shell::run(&mut command(SETUP))?;
+    SETUP.lines().try_for_each(|line| shell::run(&mut command(line)))?;
     for instruction in parse(&fs::read_to_string(root().join("docs/tutorial.md"))?)? {
         match instruction {
             Instruction::Run(line) => shell::run(&mut command(line))?,
@@ -54,12 +55,21 @@ pub fn run() -> Result<()> {
             }
         }
     }
-    let diff = "git diff --name-only main HEAD -- ':!*/skeleton/DIGEST'";
+    let diff = "git diff --name-only main HEAD -- :!*/skeleton/DIGEST";
     let changed = capture(&mut command(diff)).context("git diff failed")?;
     let mut places: Vec<&str> = changed.lines().map(|path| place_of(path).unwrap_or(path)).collect();
     places.dedup();
     ensure!(places == PLACES, "the tutorial changed {places:?}; expected {PLACES:?}");
     Ok(())
+}
+
+/// Splits a command at the spaces outside double quotes. Readers use all kinds of shells, so the tutorial can't rely on
+/// any other syntax.
+fn split_words(line: &str) -> Vec<&str> {
+    let parts = line.split('"').zip([false, true].into_iter().cycle());
+    parts
+        .flat_map(|(part, is_quoted)| if is_quoted { vec![part] } else { part.split_whitespace().collect() })
+        .collect()
 }
 
 fn place_of(path: &str) -> Option<&'static str> {
@@ -113,7 +123,7 @@ fn copy_artifacts(target: &Path) -> Result<()> {
 fn copy(from: &Path, to: &Path) -> Result<()> {
     fs::create_dir_all(to.parent().context("a file has no directory")?)?;
     fs::copy(from, to).with_context(|| format!("cannot copy {}", from.display()))?;
-    Ok(File::open(to)?.set_modified(from.metadata()?.modified()?)?)
+    Ok(File::options().write(true).open(to)?.set_modified(from.metadata()?.modified()?)?)
 }
 
 #[cfg(test)]
@@ -121,6 +131,11 @@ mod tests {
     use clap::Parser;
 
     use super::*;
+
+    #[test]
+    fn a_quoted_argument_is_one_word() {
+        assert_eq!(split_words(r#"git commit -m "a: b c" -q"#), ["git", "commit", "-m", "a: b c", "-q"]);
+    }
 
     #[test]
     fn the_tutorial_uses_only_real_commands_and_scaffolded_files() -> Result<()> {
@@ -131,7 +146,7 @@ mod tests {
                 Instruction::Run(line) if line.starts_with("cargo xtask ") => {
                     crate::Cli::try_parse_from(line.split(' ').skip(1))?;
                 }
-                Instruction::Run(_) => {}
+                Instruction::Run(line) => assert!(!line.contains(['|', '&', '>', '$', '\'', '#']), "{line}"),
                 Instruction::Replace { path, .. } => match path.strip_prefix(protocol) {
                     Some(file) => assert!(template.join(file).exists(), "{path}"),
                     None => assert_eq!(path, lesson),

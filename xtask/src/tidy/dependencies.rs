@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result};
 use serde_json::Value;
+use xtask::files::repository_files;
 
 use super::Finding;
-use crate::shell::{capture, cargo, program, root};
+use crate::shell::{capture, cargo, root};
 
 /// Each workspace crate and the workspace crates it may depend on. Dev-dependencies are unrestricted.
 const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
@@ -151,9 +152,10 @@ pub fn check() -> Result<Vec<Finding>> {
 
 /// Maps each top-level module of the web app to the other top-level modules that it refers to.
 fn module_graph() -> Result<BTreeMap<String, BTreeSet<String>>> {
-    let files = capture(program("git").args(["ls-files", "src/*.rs"])).context("git ls-files failed")?;
+    let is_module =
+        |file: &&String| file.starts_with("src/") && file.ends_with(".rs") && *file != "src/main.rs";
     let mut graph = BTreeMap::<String, BTreeSet<String>>::new();
-    for file in files.lines().filter(|file| *file != "src/main.rs") {
+    for file in repository_files()?.iter().filter(is_module) {
         let module = file["src/".len()..].split(['/', '.']).next().unwrap_or_default();
         let content = std::fs::read_to_string(root().join(file)).unwrap_or_default();
         let referenced = referenced_modules(&content).into_iter();

@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use xtask::files::walk;
 
-use super::{TARGET, with_profile};
+use super::{TARGET, enable_splitting, profile};
 use crate::artifacts;
 use crate::progress::Progress;
 use crate::shell::{capture, cargo};
@@ -15,12 +15,15 @@ use crate::shell::{capture, cargo};
 const DEPENDENCY_WEIGHT: u64 = 25_000;
 
 /// Compiles both programs with the flags that Trunk uses, so that it finds the app up to date.
-pub fn run(release: bool, progress: &Progress) -> Result<()> {
+pub fn run(release: bool, is_split: bool, progress: &Progress) -> Result<()> {
     let mut pending = package_weights()?;
     let total = pending.values().sum::<u64>() as f64;
     let mut command = cargo();
-    command.args(["build", "--quiet", "--target", TARGET, "--bins"]);
-    artifacts::build(with_profile(&mut command, "--profile", release), |artifact| {
+    command.args(["build", "--quiet", "--target", TARGET, "--bins", "--profile", profile(release)]);
+    if is_split {
+        enable_splitting(&mut command);
+    }
+    artifacts::build(&mut command, |artifact| {
         if let Some(weight) = pending.remove(&artifact.target.name.replace('-', "_")) {
             let share = weight as f64 / total;
             if artifact.fresh { progress.skip(share) } else { progress.advance(share) }
