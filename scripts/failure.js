@@ -1,4 +1,4 @@
-// Explains why the app couldn't start or has restarted. Pages load this module only after a failure.
+// Explains why the app couldn't start, has restarted or is outdated. Pages load this module only after a failure.
 //
 // The app's message catalog is unavailable at this point, so the translations are in this file.
 
@@ -18,6 +18,7 @@ const MESSAGES = {
       summary: 'Check your connection. If the problem persists, update your browser.',
       retry: 'Try again',
     },
+    outdated: { summary: 'Faultline has been updated since this page was opened.', reload: 'Reload the page' },
     restart: 'Faultline ran into an error and restarted. Your work is still here.',
     fresh: 'Faultline ran into another error, so this run starts over. Your progress and drafts are still here.',
   },
@@ -36,6 +37,7 @@ const MESSAGES = {
       summary: 'Comprueba tu conexión. Si el problema continúa, actualiza el navegador.',
       retry: 'Reintentar',
     },
+    outdated: { summary: 'Faultline se ha actualizado desde que se abrió esta página.', reload: 'Recargar la página' },
     restart: 'Faultline tuvo un error y se reinició. Tu trabajo sigue aquí.',
     fresh: 'Faultline tuvo otro error, así que esta ejecución empieza de nuevo. Tu progreso y tus borradores siguen aquí.',
   },
@@ -49,11 +51,14 @@ const STYLE = `
   #start-failure ul { padding-left: 1.2em; }
   #start-failure ~ #prose { opacity: 1; animation: none; }`;
 
-const RESTART_STYLE = `
-  #restart-notice { position: fixed; z-index: 50; inset: 6px 8px auto; width: fit-content; margin: 0 auto; padding: 8px 14px;
+const BANNER_STYLE = `
+  #restart-notice, #update-notice { position: fixed; z-index: 50; inset: 6px 8px auto; width: fit-content; margin: 0 auto; padding: 8px 14px;
     font: 600 14px/1.25 var(--sans); color: var(--ink); background: var(--note); border: 1px solid var(--note-line);
-    border-radius: var(--radius-card); box-shadow: var(--shadow-deep); pointer-events: none; }
-  @media print { #restart-notice { display: none; } }`;
+    border-radius: var(--radius-card); box-shadow: var(--shadow-deep); }
+  #restart-notice { pointer-events: none; }
+  #update-notice { display: flex; align-items: center; gap: 12px; }
+  #update-notice button { flex: none; }
+  @media print { #restart-notice, #update-notice { display: none; } }`;
 const RESTART_NOTICE_MS = 30_000;
 
 /** Returns whether this page is allowed to compile and run WebAssembly. */
@@ -104,13 +109,26 @@ export function showFailure(kind) {
 /** Shows the `restart` or `fresh` notice over the header, until the learner carries on. */
 export function showRestart(kind) {
   const lang = preferredLanguage();
-  const notice = create('p', { id: 'restart-notice', lang, textContent: MESSAGES[lang][kind] });
-  notice.setAttribute('role', 'alert');
-  document.head.append(create('style', { textContent: RESTART_STYLE }));
-  document.body.append(notice);
+  const notice = showBanner('restart-notice', lang, MESSAGES[lang][kind]);
   const remove = () => notice.remove();
   for (const type of ['pointerdown', 'keydown']) addEventListener(type, remove, { capture: true, once: true });
   setTimeout(remove, RESTART_NOTICE_MS);
+}
+
+/** Offers to reload a page whose chunks are gone. Pages of every earlier build call this, so it must keep its name. */
+export function offerReload() {
+  if (!globalThis.document || document.getElementById('update-notice')) return;
+  const lang = preferredLanguage();
+  const { summary, reload } = MESSAGES[lang].outdated;
+  const notice = showBanner('update-notice', lang, summary);
+  notice.append(create('button', { className: 'btn p', textContent: reload, onclick: () => location.reload() }));
+}
+
+function showBanner(id, lang, textContent) {
+  const notice = create('p', { id, lang, textContent });
+  notice.setAttribute('role', 'alert');
+  document.head.append(create('style', { textContent: BANNER_STYLE }));
+  return document.body.appendChild(notice);
 }
 
 /** Picks the language the same way as src/platform/language.rs. */

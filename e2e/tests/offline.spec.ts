@@ -6,18 +6,27 @@ import { expect, test } from '../pages/fixtures';
 
 test.use({ serviceWorkers: 'allow' });
 
+const HASHED_NAME = /-([0-9a-f]{16}(_bg)?\.(js|wasm))/g;
+const NEW_MARK = 'redeployed';
+
 /** A proxy for the site that can simulate an outage or a new release. */
 class SiteProxy {
   down = false;
   /** Functions that rewrite response bodies, by URL suffix. */
   readonly rewrites = new Map<string, (body: string) => string>();
+  /** Whether every script and module has a new name, so that the old ones are gone. */
+  isRedeployed = false;
   private readonly server: Server;
 
   constructor(site: string) {
     this.server = createServer(async (request, response) => {
       if (this.down) return void request.socket.destroy();
-      const upstream = await fetch(new URL(request.url!.slice(1), site), { redirect: 'manual' });
-      const [, rewrite] = [...this.rewrites].find(([suffix]) => request.url!.endsWith(suffix)) ?? [];
+      if (this.isRedeployed && request.url!.match(HASHED_NAME)) return void response.writeHead(404).end();
+      const upstream = await fetch(new URL(request.url!.slice(1).replace(NEW_MARK, ''), site), { redirect: 'manual' });
+      let [, rewrite] = [...this.rewrites].find(([suffix]) => request.url!.endsWith(suffix)) ?? [];
+      if (this.isRedeployed && /html|javascript/.test(upstream.headers.get('Content-Type') ?? '')) {
+        rewrite = (body) => body.replace(HASHED_NAME, `-${NEW_MARK}$1`);
+      }
       const body = rewrite ? rewrite(await upstream.text()) : Buffer.from(await upstream.arrayBuffer());
       response.writeHead(upstream.status, { 'Content-Type': upstream.headers.get('Content-Type') ?? '' }).end(body);
     });
@@ -86,4 +95,25 @@ test('an updated lesson appears on the next visit and replaces the cached one', 
   await player.ready();
   expect((await player.status()).title).toBe('A new title');
   proxy.close();
+});
+
+test.describe('without a service worker', () => {
+  test.use({ serviceWorkers: 'block' });
+
+  test('an embed whose chunks have been replaced offers a reload', async ({ page, player, errors, baseURL }) => {
+    errors.allow(/404/);
+    const proxy = new SiteProxy(baseURL!);
+    const loadPaxos = () => player.call('load', { protocol: 'paxos', nodes: 3 });
+    await page.goto(`${await proxy.start()}embed/free/raft/`);
+    await player.ready();
+
+    proxy.isRedeployed = true;
+    await expect(loadPaxos()).rejects.toThrow(/failed to load/);
+    const notice = page.getByRole('alert').filter({ hasText: 'Faultline has been updated' });
+    await Promise.all([page.waitForEvent('load'), notice.getByRole('button', { name: 'Reload the page' }).click()]);
+    await player.ready();
+    await loadPaxos();
+    await expect(notice).toHaveCount(0);
+    proxy.close();
+  });
 });

@@ -24,6 +24,8 @@ pub fn script(chunks: &Chunks, stem: &str) -> String {
 const LOADER: &str = r#"const loaded = new Map();
 async function instantiate(file) {
   const response = await fetch(new URL(file, import.meta.url));
+  // The site has been redeployed, so trying again can't help.
+  if (response.status === 404) import("./latest/failure.js").then((failure) => failure.offerReload(), () => {});
   if (!response.ok) throw new Error(`${file}: HTTP ${response.status}`);
   const imports = { main: initSync() };
   if (response.headers.get("Content-Type")?.startsWith("application/wasm")) {
