@@ -1,6 +1,6 @@
 # Runs the first tier of tests on every pull request. A push to main gets the full tier, and is published to GitHub Pages
 # if that passes.
-# Publishing requires Settings > Pages > Source to be "GitHub Actions".
+# Publishing is skipped until Settings > Pages > Source is "GitHub Actions".
 name: CI
 
 on:
@@ -27,8 +27,31 @@ jobs:
     if: github.ref == 'refs/heads/main'
     uses: ./.github/workflows/full.yml
 
-  publish:
+  pages:
     needs: full
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    permissions:
+      pages: read
+    outputs:
+      source: ${{ steps.settings.outputs.source }}
+    steps:
+      - id: settings
+        run: |
+          if reply=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .build_type 2>&1); then
+            echo "source=$reply" >> "$GITHUB_OUTPUT"
+          elif [[ $reply == *"HTTP 404"* ]]; then
+            echo "::notice::GitHub Pages isn't enabled, so the site isn't published."
+          else
+            echo "$reply"
+            exit 1
+          fi
+        env:
+          GH_TOKEN: ${{ github.token }}
+
+  publish:
+    needs: pages
+    if: needs.pages.outputs.source == 'workflow'
     runs-on: ubuntu-latest
     timeout-minutes: 45
     permissions:
@@ -48,13 +71,13 @@ jobs:
           shared-key: site
           cache-directories: .tools
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       # The tested build has a localhost URL in its link previews, so the site is built again.
       - run: cargo xtask build --release --site "$BASE_URL/"
         env:
           BASE_URL: ${{ steps.pages.outputs.base_url }}
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: dist
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -1,5 +1,6 @@
 # Builds the site, and the `faultline` command for each platform. Pushing a tag such as v0.2.0 attaches the archives and
-# their checksums to a draft release, which a maintainer then publishes. A manual run only builds and tests them.
+# their checksums to a draft release, which a maintainer then publishes. A manual run only builds and tests them,
+# so start one before you tag.
 name: Release
 
 on:
@@ -15,7 +16,22 @@ defaults:
     shell: bash
 
 jobs:
+  version:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+      - name: Compare the tag with the crates' version
+        if: github.ref_type == 'tag'
+        run: |
+          version=$(cargo metadata --no-deps --format-version 1 | jq -r '.packages[] | select(.name == "faultline").version')
+          if [[ $GITHUB_REF_NAME != "v$version" ]]; then
+            echo "::error::The tag is $GITHUB_REF_NAME, but Cargo.toml has the version $version."
+            exit 1
+          fi
+
   full:
+    needs: version
     uses: ./.github/workflows/full.yml
 
   site:
@@ -32,7 +48,7 @@ jobs:
           mv dist faultline
           cp LICENSE-APACHE LICENSE-MIT faultline
           zip -qr faultline-site.zip faultline
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: faultline-site
           path: faultline-site.zip
@@ -43,14 +59,15 @@ jobs:
       fail-fast: false
       matrix:
         # Each target is built on its own platform, so that the job can run the result. The Linux binaries need
-        # a glibc at least as new as the builder's, so they use the oldest image.
+        # a glibc at least as new as the builder's, so they're built in a container with an older one.
         include:
-          - { os: ubuntu-22.04, target: x86_64-unknown-linux-gnu }
-          - { os: ubuntu-22.04-arm, target: aarch64-unknown-linux-gnu }
+          - { os: ubuntu-24.04, target: x86_64-unknown-linux-gnu, container: "buildpack-deps:jammy" }
+          - { os: ubuntu-24.04-arm, target: aarch64-unknown-linux-gnu, container: "buildpack-deps:jammy" }
           - { os: macos-15, target: aarch64-apple-darwin }
           - { os: macos-15-intel, target: x86_64-apple-darwin }
           - { os: windows-2025, target: x86_64-pc-windows-msvc }
     runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
     timeout-minutes: 90
     env:
       NAME: faultline-${{ matrix.target }}
@@ -58,17 +75,22 @@ jobs:
       # Windows users then don't need the Visual C++ runtime.
       CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
     steps:
-      # Lessons and exercises are compiled into the binary, and must have the same bytes everywhere.
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
-      - uses: actions/setup-python@v6
+      - name: Install rustup and Python
+        if: matrix.container
+        run: |
+          apt-get update && apt-get install -y python-is-python3
+          curl --proto =https -sSf https://sh.rustup.rs | sh -s -- -y --profile minimal
+          echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
+      - if: ${{ !matrix.container }}
+        uses: actions/setup-python@v6
         with:
           python-version: "3.13"
       - run: cargo build --locked --profile native --package faultline-cli
       - name: Collect the files
         run: |
           mkdir "$NAME"
-          cp "target/native/faultline$SUFFIX" LICENSE-APACHE LICENSE-MIT README.md "$NAME"
+          cp "target/native/faultline$SUFFIX" LICENSE-APACHE LICENSE-MIT assets/NOTICES.txt README.md "$NAME"
           cp -R docs examples "$NAME"
         env:
           SUFFIX: ${{ runner.os == 'Windows' && '.exe' || '' }}
@@ -76,11 +98,18 @@ jobs:
         run: >
           "$NAME/faultline" test -w broadcast --time-limit 10 --nemesis partition --nemesis-interval 2
           --bin python examples/python/broadcast.py
+      - name: Test the command without the checkout
+        run: |
+          mv crates/cli/tests/compatibility .
+          rm -rf content crates locales
+          "$NAME/faultline" lessons
+          "$NAME/faultline" frames paxos --out frames
+          "$NAME/faultline" grade compatibility/homework.json --assignment "$(cat compatibility/assignment.txt)"
       - if: runner.os != 'Windows'
         run: tar -czf "$NAME.tar.gz" "$NAME"
       - if: runner.os == 'Windows'
         run: 7z a "$NAME.zip" "$NAME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ env.NAME }}
           path: ${{ env.NAME }}.${{ runner.os == 'Windows' && 'zip' || 'tar.gz' }}
@@ -94,7 +123,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           pattern: faultline-*
           merge-multiple: true

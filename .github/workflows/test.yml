@@ -8,6 +8,10 @@ on:
         description: A JSON list with the value of `--only` for each job
         required: true
         type: string
+      os:
+        description: The label of the runner
+        default: ubuntu-latest
+        type: string
 
 permissions:
   contents: read
@@ -18,7 +22,7 @@ jobs:
       fail-fast: false
       matrix:
         part: ${{ fromJSON(inputs.parts) }}
-    runs-on: ubuntu-latest
+    runs-on: ${{ inputs.os }}
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
@@ -30,12 +34,10 @@ jobs:
           # A key can't contain commas.
           shared-key: part-${{ strategy.job-index }}
           cache-directories: .tools
-      - run: bash .ci/run --only "$PART"
-        env:
-          PART: ${{ matrix.part }}
+      - run: cargo xtask test --only "${{ matrix.part }}"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
-          name: playwright-report-${{ strategy.job-index }}
+          name: playwright-report-${{ inputs.os }}-${{ strategy.job-index }}
           path: e2e/playwright-report
           if-no-files-found: ignore
