@@ -1,9 +1,11 @@
 // An update never silently changes a grade or a link. The command's tests use the same fixtures, so these also show that
 // fingerprints are the same natively and in WebAssembly. crates/homework tests the rules.
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expectAccessible } from '../pages/axe';
+import { findCli } from '../pages/cli';
 import { Exchange } from '../pages/exchange';
 import { expect, test } from '../pages/fixtures';
 
@@ -67,6 +69,25 @@ test('the plan’s links have the fingerprints that the editor computes', async 
   expect(fingerprints(link)).toMatch(/^[0-9a-f]{8}(\.[0-9a-f]{8})+$/);
   await page.goto(link.replace('?', 'new/?'));
   expect(fingerprints(await page.getByLabel('Link for students').inputValue())).toBe(fingerprints(link));
+});
+
+test('every item has the same fingerprint on a Spanish page as in the command', async ({ page }) => {
+  const cli = findCli();
+  test.skip(!cli, 'the faultline command has not been built');
+  const MAX_ITEMS = 30;
+  await page.goto('homework/new/?lang=es');
+  const items = page.locator('.homework-editor > :not(.homework-summary) input[type=checkbox]');
+  await expect(items.nth(MAX_ITEMS)).toBeVisible();
+  for (let start = 0; start < (await items.count()); start += MAX_ITEMS) {
+    const toggle = () => items.evaluateAll((all: HTMLElement[], range) => all.slice(...range).forEach((box) => box.click()), [start, start + MAX_ITEMS]);
+    await toggle();
+    const link = await page.locator('#homework-link').inputValue();
+    const { stdout, stderr } = spawnSync(cli!, ['grade', '-', '--assignment', link], { input: fixture('homework.json'), encoding: 'utf8' });
+    expect(stdout).toContain(`,other-assignment,`);
+    expect([stderr, fingerprints(link)!.split('.').length]).toEqual(['', Math.min(MAX_ITEMS, (await items.count()) - start)]);
+    await toggle();
+    await expect(page.locator('#homework-link')).toHaveCount(0);
+  }
 });
 
 test('a shared run opens with a notice only if its replay differs', { tag: '@core' }, async ({ page, player }) => {

@@ -279,6 +279,12 @@ impl Gradebook {
                         let note = tr!("Made for a different assignment, which has {differences}.");
                         row.flag(Status::OtherAssignment, note);
                     }
+                    if submission.is_newer() {
+                        row.flag(
+                            Status::OtherVersion,
+                            tr!("The file says that it has a newer format.").to_owned(),
+                        );
+                    }
                     self.flag_duplicate(index, submission, &mut row);
                     if let Some(assignment) = assignment {
                         self.add_marks(index, submission, assignment, &mut row);

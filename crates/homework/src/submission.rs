@@ -10,7 +10,7 @@ use crate::{Assignment, Build, Hints, Item, StudentId};
 
 /// The value of `format`, which tells a submission from other JSON files.
 const FORMAT: &str = "faultline-homework";
-/// The version that this build writes, and the newest that it reads.
+/// The version that this build writes.
 const VERSION: u32 = 1;
 
 /// A student's work on one item: moves for a puzzle, code for an exercise, or a file for a design problem.
@@ -70,7 +70,7 @@ pub enum SubmissionError {
     /// The file is of some other kind.
     #[error("{}", tr!("it isn’t a Faultline homework file"))]
     WrongFormat,
-    /// The file has a later format version.
+    /// The file has a later format version, which this build can't make sense of.
     #[error("{}", tr!("it was made by a newer version of Faultline"))]
     Newer,
     /// The file is malformed in the way described.
@@ -91,6 +91,8 @@ pub struct Submission {
     /// language.
     #[serde(default)]
     pub build: Build,
+    /// The version of the format that the file claims to have.
+    version: u32,
 }
 
 /// The answers in a file, sorted by what continuing from it should do with them.
@@ -126,14 +128,19 @@ impl Submission {
 
     /// Collects answers that no build has checked yet.
     pub fn new(student: StudentId, assignment: Assignment, answers: BTreeMap<Item, Answer>) -> Submission {
-        Submission { student, assignment, answers, build: Build::default() }
+        Submission { student, assignment, answers, build: Build::default(), version: VERSION }
+    }
+
+    /// Returns `true` if the file claims to have a later format, so that parts of it may have been ignored.
+    pub(crate) fn is_newer(&self) -> bool {
+        self.version > VERSION
     }
 
     /// Parses an untrusted file, ignoring unknown fields.
     ///
     /// # Errors
     ///
-    /// Fails if the file is too large, malformed, of another kind or of a newer version.
+    /// Fails if the file is too large, malformed or of another kind.
     pub fn parse(text: &str) -> Result<Submission, SubmissionError> {
         if text.len() > Self::MAX_BYTES {
             return Err(SubmissionError::TooLarge);
@@ -145,7 +152,10 @@ impl Submission {
         };
         match serde_json::from_str::<Header>(text) {
             Ok(header) if header.format != FORMAT => Err(SubmissionError::WrongFormat),
-            Ok(header) if header.version > VERSION => Err(SubmissionError::Newer),
+            // Refusing every such file would let a student avoid a grade by editing the number.
+            Ok(header) if header.version > VERSION => {
+                serde_json::from_str(text).map_err(|_| SubmissionError::Newer)
+            }
             Ok(_) => serde_json::from_str(text).map_err(damaged),
             Err(_) if text.is_empty() => Err(SubmissionError::Empty),
             Err(error) if error.is_eof() => Err(SubmissionError::Truncated),
@@ -156,7 +166,7 @@ impl Submission {
 
     /// Returns the contents of the file.
     pub fn to_json(&self) -> String {
-        let Submission { student, assignment, answers, build } = self;
+        let Submission { student, assignment, answers, build, version: _ } = self;
         let file = File { format: FORMAT, version: VERSION, student, assignment, answers, build };
         serde_json::to_string_pretty(&file).expect("items serialize as string keys") + "\n"
     }

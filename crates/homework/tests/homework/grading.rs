@@ -100,7 +100,7 @@ fn every_bad_file_gets_its_own_row() {
         &ana.replace("\"ana\"", "\"=eve\""),
         &ana,
         "%PDF-1.7",
-        &ana.replace("\"version\": 1", "\"version\": 2"),
+        &ana.replace("\"version\": 1", "\"version\": 2").replace("answers", "work"),
         &ana.replace("\"ana\"", "7"),
     ];
     let book = grade(None, &files);

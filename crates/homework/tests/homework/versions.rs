@@ -207,7 +207,8 @@ fn editing_a_files_version_cannot_raise_a_score_blank_one_or_hide_a_rejection() 
     let other = json!({ "name": "9.9.9", "fingerprints": { PUZZLE: "00000000", ECHO: "00000000" } });
     let claims = [other.clone(), json!(null), json!(7), json!({ "fingerprints": { PUZZLE: [], "..": "x" } })];
     let edits = claims.iter().flat_map(|claim| [("/build", claim), ("/assignment/build", claim)]);
-    for (pointer, claim) in edits {
+    let newer_format = json!(2);
+    for (pointer, claim) in edits.chain([("/version", &newer_format)]) {
         for ((file, outcome), given) in files.iter().flat_map(|it| [(it, Some(&week)), (it, None)]) {
             let row =
                 grade(&puzzle, given, &[&with(file, pointer, claim.clone()).to_string()]).rows().remove(0);
@@ -219,6 +220,7 @@ fn editing_a_files_version_cannot_raise_a_score_blank_one_or_hide_a_rejection() 
             );
             assert_eq!(row.status == Status::Rejected, *outcome == Outcome::Rejected, "{case}");
             assert!(!row.is_incomplete(), "{case}");
+            assert_eq!(row.notes.concat().contains("newer format"), *claim == newer_format, "{case}");
             if *claim == other && *outcome != Outcome::Missing {
                 assert!(row.status >= Status::OtherVersion && row.notes.concat().contains("9.9.9"), "{case}");
             }
