@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::BufWriter;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Result, anyhow};
 use faultline_course::TranslationProblem::{self, Invalid, Missing, Unused};
 use polib::catalog::Catalog;
 use polib::message::{Message, MessageView};
@@ -11,8 +11,9 @@ use polib::metadata::CatalogMetadata;
 use polib::po_file;
 use proc_macro2::{TokenStream, TokenTree};
 use quote::ToTokens;
+use xtask::files::repository_files;
 use xtask::locales::{parse, po_files};
-use xtask::shell::{capture, program, root};
+use xtask::shell::root;
 
 use super::{protocols, read};
 
@@ -55,10 +56,9 @@ impl Messages {
     /// Collects the arguments of `tr!`, `trn!` and `msg!`, and the text that protocols and the course declare.
     fn extract() -> Result<Messages> {
         let mut messages = Messages::default();
-        let mut git = program("git");
-        git.args(["ls-files", "--cached", "--others", "--exclude-standard", "src/*.rs", "crates/*/src/*.rs"]);
-        let listing = capture(&mut git).context("git ls-files failed")?;
-        for file in listing.lines().filter(|file| root().join(file).exists()) {
+        let is_shipped =
+            |file: &str| file.starts_with("src/") || file.starts_with("crates/") && file.contains("/src/");
+        for file in repository_files()?.iter().filter(|file| is_shipped(file) && file.ends_with(".rs")) {
             let tokens = read(file)?.parse().map_err(|error| anyhow!("cannot parse {file}: {error}"))?;
             messages.scan(file, tokens);
         }
