@@ -12,7 +12,7 @@ host.attachShadow({ mode: 'open' }).innerHTML = `
     dialog { box-sizing: border-box; width: 52rem; padding: 24px; font: 16px/1.5 system-ui, sans-serif; border: 1px solid GrayText; border-radius: 12px; outline: none; }
     h1 { margin: 0; font-size: 1.5em; }
     progress { width: 100%; }
-    pre { height: 40vh; margin: 12px 0; padding: 12px; overflow: auto; font-size: 13px; background: #8882; border-radius: 8px; }
+    pre { height: 40vh; margin: 12px 0; padding: 12px; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; font-size: 13px; background: #8882; border-radius: 8px; }
     button { padding: 8px 16px; font: inherit; }
   </style>
   <dialog aria-labelledby="title" autofocus>
