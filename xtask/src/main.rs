@@ -7,6 +7,7 @@ mod artifacts;
 mod bench;
 mod notices;
 mod pages;
+mod pictures;
 mod pins;
 mod progress;
 mod provenance;
@@ -47,6 +48,8 @@ enum Task {
     Tidy,
     /// Update the generated documentation, the translation catalogs and the license notices
     Generate,
+    /// Update content/pictures.txt, and draw the scenes that changed, before and after
+    Pictures(pictures::Args),
     /// Retake the README's screenshots from the current build in dist/
     Screenshots,
     /// Print download sizes, by file and by crate
@@ -80,6 +83,7 @@ fn main() -> ExitCode {
         Task::Test(args) => test::run(&args),
         Task::Tidy => tidy::run(),
         Task::Generate => notices::update().and_then(|()| test::update_generated_files()),
+        Task::Pictures(args) => pictures::run(&args),
         Task::Screenshots => web::screenshots(),
         Task::Size => web::print_sizes(),
         Task::Bench(args) => bench::run(&args),

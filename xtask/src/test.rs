@@ -15,6 +15,7 @@ use clap::ValueEnum;
 
 use self::browser::{Build, SiteBuild};
 use self::native::Suite;
+pub use self::native::build_cli;
 use self::report::{Outcome, Report};
 use crate::setup::{self, Prerequisite, Tool};
 use crate::shell::{self, cargo};
@@ -113,7 +114,7 @@ const STEPS: &[Step] = {
         }),
         ("Third-party corpus", &[Native], |run| run.suite.run_corpus(&mut run.report)),
         ("The rest of the development build", &[Browser], |run| run.finish_build(Build::Development)),
-        ("Compiling the CLI", &[Browser, Release], |_| native::build_cli().map(|()| Outcome::Passed)),
+        ("Compiling the CLI", &[Browser, Release], |_| build_cli().map(|()| Outcome::Passed)),
         ("Core tests in Chromium", &[Browser], |run| {
             browser::chromium(Build::Development, &run.filter, &mut run.report)
         }),

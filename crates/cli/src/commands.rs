@@ -8,6 +8,7 @@ pub mod grade;
 pub mod history;
 pub mod lab;
 pub mod lessons;
+pub mod pictures;
 pub mod protocols;
 pub mod puzzles;
 pub mod read;

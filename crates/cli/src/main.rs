@@ -6,6 +6,7 @@
 #![allow(missing_docs)]
 
 mod commands;
+mod contact_sheet;
 mod embedded;
 mod input;
 mod language;
@@ -50,6 +51,9 @@ enum Command {
     Verify(commands::verify::Args),
     /// Draw the frames of a lesson as SVG, and list their layout defects.
     Frames(commands::frames::Args),
+    /// Draw one frame of every built-in scene.
+    #[command(hide = true)]
+    Pictures(commands::pictures::Args),
     /// Print a PO file for translating a lesson, with any existing translations filled in.
     Translate(commands::translate::Args),
     /// Check lesson files, scripts and exported runs.
@@ -87,6 +91,7 @@ fn main() -> ExitCode {
         Command::Run(args) => commands::run::run(args, cli.json),
         Command::Read(args) => commands::read::run(args, cli.json),
         Command::Verify(args) => commands::verify::run(args, cli.json),
+        Command::Pictures(args) => commands::pictures::run(args),
         Command::Frames(args) => commands::frames::run(args, cli.json),
         Command::Translate(args) => commands::translate::run(args, cli.json),
         Command::Validate(args) => commands::validate::run(args, cli.json),

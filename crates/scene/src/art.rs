@@ -10,6 +10,9 @@ use faultline_model::{Body, Hue};
 use crate::Face;
 use crate::svg::hue_name;
 
+/// The share of its square's height that a server's drawing takes. Most other drawings are a little taller.
+pub(crate) const MACHINE_SHARE: f64 = 82.0 / 96.0;
+
 /// Returns a self-contained `<svg>` element of `size` × `size` pixels, hidden from screen readers.
 pub fn svg(body: Body, face: Face, hue: Hue, size: u32) -> String {
     let mut svg = format!(

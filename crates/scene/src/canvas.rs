@@ -23,43 +23,70 @@ const PRESENTATION_SIZE: (f64, f64) = (720.0, 540.0);
 /// The height that the text on a phone can give up to a crowded picture, in pixels.
 const SPARE_HEIGHT: f64 = 56.0;
 
-/// A browser window that shows a lesson. It's displayed as `1440x900` or `1024x768-present`.
+/// A browser window that shows a lesson. It's displayed as `1440x900`, `700x560-embed` or `1024x768-present`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
     /// The width, in CSS pixels.
     pub width: u32,
     /// The height, in CSS pixels.
     pub height: u32,
-    /// Whether the page is in presentation mode.
-    pub is_presenting: bool,
+    /// The kind of page.
+    pub mode: WindowMode,
+}
+
+/// The kind of page in a [`Window`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WindowMode {
+    /// The ordinary lesson page.
+    Page,
+    /// A lesson in a frame on a course page.
+    Embed,
+    /// Presentation mode.
+    Presentation,
+}
+
+impl WindowMode {
+    /// Returns the text that follows the size in a window's name.
+    pub fn suffix(self) -> &'static str {
+        match self {
+            WindowMode::Page => "",
+            WindowMode::Embed => "-embed",
+            WindowMode::Presentation => "-present",
+        }
+    }
 }
 
 impl Window {
-    /// The text that follows the size in the name of a window in presentation mode.
-    pub const PRESENTING_SUFFIX: &str = "-present";
+    /// A small laptop, below the browser's own bars. Pictures are designed and reviewed at this size.
+    pub const LAPTOP: Window = Window::new(1366, 650);
+    /// A phone with its toolbars showing.
+    pub const PHONE: Window = Window::new(390, 664);
+    /// The embed snippet in a course page's column.
+    pub const EMBED: Window = Window { width: 700, height: 560, mode: WindowMode::Embed };
+    /// A desktop monitor.
+    pub const MONITOR: Window = Window::new(1440, 900);
 
     /// Creates a window with the ordinary lesson page.
     pub const fn new(width: u32, height: u32) -> Window {
-        Window { width, height, is_presenting: false }
+        Window { width, height, mode: WindowMode::Page }
     }
 
     /// Creates a window in presentation mode.
     pub const fn presenting(width: u32, height: u32) -> Window {
-        Window { width, height, is_presenting: true }
+        Window { width, height, mode: WindowMode::Presentation }
     }
 
     /// Returns the factor by which the page is magnified, which is 1 outside of presentation mode.
     pub fn magnification(self) -> f64 {
         let (width, height) = (f64::from(self.width), f64::from(self.height));
         let factor = (width / PRESENTATION_SIZE.0).min(height / PRESENTATION_SIZE.1);
-        if self.is_presenting { factor.max(1.0) } else { 1.0 }
+        if self.mode == WindowMode::Presentation { factor.max(1.0) } else { 1.0 }
     }
 }
 
 impl fmt::Display for Window {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let suffix = if self.is_presenting { Window::PRESENTING_SUFFIX } else { "" };
-        write!(f, "{}x{}{suffix}", self.width, self.height)
+        write!(f, "{}x{}{}", self.width, self.height, self.mode.suffix())
     }
 }
 
@@ -103,12 +130,15 @@ impl Canvas {
     /// This mirrors `style/shell.css` and `style/present.css`, and end-to-end tests check that they agree.
     pub fn lesson(window: Window, has_lower_pane: bool) -> Canvas {
         let [width, height] = [window.width, window.height].map(|it| f64::from(it) / window.magnification());
+        if window.mode == WindowMode::Embed {
+            return Canvas::new(width, (height / 2.0 - 61.0).min(334.0), Density::Lesson);
+        }
         if window.width < 700 {
             let height = if has_lower_pane { 320.0 } else { (height / 2.0).clamp(320.0, 440.0) };
             let spare_height = if has_lower_pane || window.height < 650 { 0.0 } else { SPARE_HEIGHT };
             return Canvas { width, height, spare_height, density: Density::Lesson };
         }
-        let (text_pane, header, transport, lower_pane) = if window.is_presenting {
+        let (text_pane, header, transport, lower_pane) = if window.mode == WindowMode::Presentation {
             ((width * 0.33).clamp(290.0, 340.0), 0.0, 44.0, 124.0)
         } else {
             (if window.width < 1200 { 360.0 } else { 440.0 }, 60.0, 64.0, 220.0)

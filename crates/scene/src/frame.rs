@@ -1,8 +1,9 @@
 //! The frame: a scene drawn in a layout at one instant.
 
 use faultline_i18n::tr;
-use faultline_model::{Hue, MsgId, NodeId, Time, format};
+use faultline_model::{Figure, Hue, MsgId, NodeId, Time, format};
 
+use crate::art::MACHINE_SHARE;
 use crate::card::{Detail, Form, Gauge, Reading};
 use crate::crack::Crack;
 use crate::figure::renderer;
@@ -195,6 +196,14 @@ impl Item {
         ink.flatten().unwrap_or(self.bounds)
     }
 
+    /// Returns the square around the item's first drawing of a machine or a person, if it has one.
+    pub fn drawing(&self) -> Option<Rect> {
+        self.marks.iter().find_map(|mark| match mark.shape {
+            Shape::Art(square, ..) => Some(square.shifted(self.at)),
+            _ => None,
+        })
+    }
+
     /// Returns the thing that tapping this item acts on, if any.
     pub fn target(&self) -> Option<Target> {
         match self.key {
@@ -264,6 +273,19 @@ impl Staging {
 }
 
 impl Frame {
+    /// Returns the height of the smallest machine in pixels, or `None` if there is none. The markers on a hash ring and
+    /// the users of screens don't count.
+    pub fn machine_height(&self, scene: &Scene) -> Option<f64> {
+        let is_ring = matches!(scene.figure, Some(Figure::Ring(_)));
+        let is_marker = |node: &Node| is_ring && scene.hosted.contains(&node.id);
+        let is_machine = |item: &&Item| match item.key {
+            Key::Node(id) => scene.node(id).is_some_and(|node| node.screen.is_none() && !is_marker(node)),
+            _ => false,
+        };
+        let drawings = self.items.iter().filter(is_machine).filter_map(Item::drawing);
+        drawings.map(|square| (square.height * MACHINE_SHARE).round()).reduce(f64::min)
+    }
+
     /// Returns the node whose proxy is at `point`, if any.
     pub fn proxy_at(&self, point: Point) -> Option<NodeId> {
         self.items.iter().find_map(|item| match item.key {

@@ -55,7 +55,7 @@ mod waiting;
 mod wire;
 
 pub use arrangement::{Arrangement, ArrangementError, NodePosition, Region};
-pub use canvas::{Canvas, Density, WINDOWS, Window};
+pub use canvas::{Canvas, Density, WINDOWS, Window, WindowMode};
 pub use casting::{Casting, Clocks, Part};
 pub use check::{Defect, MIN_TEXT_SIZE, check};
 pub use continuity::{Planner, keeps_formation};

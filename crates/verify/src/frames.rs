@@ -1,10 +1,11 @@
 //! Draws the stills of a rehearsal and collects their layout defects, for `faultline frames` and the frame check.
 
 use std::fmt;
+use std::sync::Arc;
 
 use faultline_course::Lesson;
-use faultline_player::rehearsal::Still;
-use faultline_scene::{Canvas, Frame, Layout, Planner, Requirements, WINDOWS, Window, check, frame, plan};
+use faultline_player::rehearsal::{Rehearsal, Still, rehearse, rehearse_quiz};
+use faultline_scene::{Canvas, Frame, Planner, Requirements, WINDOWS, Window, check, frame};
 use serde::{Serialize, Serializer};
 
 /// The maximum number of stills that a [`DefectGroup`] names when it's displayed.
@@ -21,33 +22,64 @@ pub(crate) fn canvas(still: &Still, window: Window) -> Canvas {
     if still.staging.casting.has_screens() { canvas.fit_for_screens() } else { canvas }
 }
 
-/// Draws the stills of one step, each with a layout that owes nothing to the earlier ones.
+/// Draws the stills of one step as the page does for a learner who follows a link to it.
 pub fn draw(stills: &[Still], window: Window) -> Vec<Frame> {
-    let mut planned: Option<(Requirements, Layout)> = None;
-    let draw_still = |still @ Still { staging, scene, .. }: &Still| {
-        let mut needs = staging.requirements.clone();
-        needs.include(scene);
-        planned.take_if(|(known, _)| *known != needs);
-        let (_, layout) = planned.get_or_insert_with(|| {
-            let layout = plan(&needs, &staging.arrangement, canvas(still, window));
-            (needs, layout)
-        });
-        frame(layout, scene, scene.time.0 as f64)
-    };
-    stills.iter().map(draw_still).collect()
+    draw_after(stills, window, &mut Planner::default())
 }
 
-/// Lays out the stills of one step for a learner who sees them all in turn, after whatever `planner` has laid out.
-pub(crate) fn plan_in_turn(stills: &[Still], window: Window, planner: &mut Planner) -> Vec<Layout> {
-    let (mut reserved, mut needs, mut layouts) = (None, Requirements::default(), vec![]);
+/// Draws the stills of one step as the page does for a learner who has seen whatever `planner` has laid out.
+pub fn draw_after(stills: &[Still], window: Window, planner: &mut Planner) -> Vec<Frame> {
+    let (mut reserved, mut needs, mut frames) = (None, Requirements::default(), vec![]);
     for still @ Still { staging, scene, .. } in stills {
         if reserved.replace(&staging.requirements) != Some(&staging.requirements) {
             needs.clone_from(&staging.requirements);
         }
         needs.include(scene);
-        layouts.push(planner.plan(&needs, &staging.arrangement, canvas(still, window)));
+        let layout = planner.plan(&needs, &staging.arrangement, canvas(still, window));
+        frames.push(frame(&layout, scene, scene.time.0 as f64));
     }
-    layouts
+    frames
+}
+
+/// A part of a lesson that has a picture of its own. It's displayed as `step-2` or `quiz-1`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// The step with this index.
+    Step(usize),
+    /// The run of the quiz question with this index.
+    Quiz(usize),
+}
+
+impl Part {
+    /// Returns the staged steps of a lesson, followed by its quiz questions.
+    pub fn all(lesson: &Lesson) -> Vec<Part> {
+        let steps = (0..lesson.steps.len()).filter(|&step| is_staged(lesson, step));
+        steps.map(Part::Step).chain((0..lesson.quiz.len()).map(Part::Quiz)).collect()
+    }
+
+    /// Plays the part and returns its stills. A question without a run has none.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message that names the part if it can't be played.
+    pub fn stills(self, lesson: &Arc<Lesson>) -> Result<Vec<Still>, String> {
+        let rehearsal = match self {
+            Part::Step(index) => rehearse(lesson, index),
+            Part::Quiz(index) => rehearse_quiz(lesson, index).unwrap_or_else(|| Ok(Rehearsal::default())),
+        };
+        rehearsal
+            .map(|it| it.stills)
+            .map_err(|error| format!("{self} of {} can't be played: {error}", lesson.slug))
+    }
+}
+
+impl fmt::Display for Part {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Part::Step(index) => write!(f, "step-{}", index + 1),
+            Part::Quiz(index) => write!(f, "quiz-{}", index + 1),
+        }
+    }
 }
 
 /// One defect, with every place in a step where it occurs.

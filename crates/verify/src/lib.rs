@@ -21,6 +21,7 @@ mod impatient_play;
 mod interaction;
 mod language;
 mod ordering;
+pub mod pictures;
 mod places;
 mod play;
 mod random_play;

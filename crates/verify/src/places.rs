@@ -6,8 +6,7 @@ use faultline_course::Lesson;
 use faultline_model::FigureKind;
 use faultline_player::rehearsal::{Still, rehearse};
 use faultline_scene::{
-    Canvas, Frame, Gesture, Key, MIN_HANDLE_DISTANCE, Planner, Point, Shape, Window, check, frame,
-    keeps_formation,
+    Canvas, Frame, Gesture, Key, MIN_HANDLE_DISTANCE, Planner, Point, Window, check, keeps_formation,
 };
 
 use crate::random_play::play_randomly;
@@ -54,15 +53,14 @@ impl Stage {
     /// Draws the stills of a step, and returns the first fault.
     fn play(&mut self, stills: &[Still], may_rearrange: bool) -> Option<String> {
         self.last.take_if(|_| may_rearrange);
-        let layouts = frames::plan_in_turn(stills, self.window, &mut self.planner);
+        let drawn = frames::draw_after(stills, self.window, &mut self.planner);
         let mut first_fault = None;
-        for (index, (still, layout)) in stills.iter().zip(&layouts).enumerate() {
+        for (index, (still, frame)) in stills.iter().zip(&drawn).enumerate() {
             let canvas = frames::canvas(still, self.window);
-            let frame = frame(layout, &still.scene, still.scene.time.0 as f64);
-            let places = Places::new(still, &frame, canvas);
+            let places = Places::new(still, frame, canvas);
             let fault = self.last.as_ref().and_then(|last| places.change_from(last, index == 0));
             // The frame check sees each step on its own, with a layout that owes nothing to earlier ones.
-            let fault = fault.or_else(|| Some(check(&frame).first()?.to_string()));
+            let fault = fault.or_else(|| Some(check(frame).first()?.to_string()));
             first_fault =
                 first_fault.or(fault.map(|fault| format!("{fault} [{}: {}]", self.window, still.name)));
             self.last = Some(places);
@@ -89,12 +87,7 @@ impl Places {
         for item in &frame.items {
             match item.key {
                 Key::Node(id) if let Some(node) = card(id) => {
-                    let art = item.marks.iter().find_map(|mark| match mark.shape {
-                        Shape::Art(bounds, ..) => Some(bounds.center()),
-                        _ => None,
-                    });
-                    let at = art.map(|art| Point { x: item.at.x + art.x, y: item.at.y + art.y });
-                    machines.push((node.key.clone(), at.unwrap_or(item.bounds.center())));
+                    machines.push((node.key.clone(), item.drawing().unwrap_or(item.bounds).center()));
                 }
                 Key::Handle(gesture) if gesture.node().is_none_or(|id| !scene.hosted.contains(&id)) => {
                     buttons.extend(button_of(gesture).map(|button| (button, item.label.clone(), item.at)));

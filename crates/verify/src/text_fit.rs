@@ -11,7 +11,7 @@ use faultline_player::activity::{Dares, describe_dead_end};
 use faultline_player::deck::{Card, CardKind, Part};
 use faultline_player::rehearsal::{Rehearsal, Still, TextState};
 use faultline_player::rule_card::StepCard;
-use faultline_scene::{Layout, Planner, Weight, Window};
+use faultline_scene::{Planner, Weight, Window};
 
 use self::typeset::Style;
 use super::{LessonCheck, Report, frames, step_subject};
@@ -77,8 +77,8 @@ pub(super) fn check_step(
     }
     let step = &lesson.steps[index];
     let alone = frames::draw(&rehearsal.stills, PHONE);
-    let in_turn = frames::plan_in_turn(&rehearsal.stills, PHONE, planner);
-    let stage = tallest(alone.iter().map(|frame| frame.height).chain(in_turn.iter().map(Layout::height)));
+    let in_turn = frames::draw_after(&rehearsal.stills, PHONE, planner);
+    let stage = tallest(alone.iter().chain(&in_turn).map(|frame| frame.height));
     let has_rules = StepCard::new(lesson, index).is_some();
     for kind in CardKind::ALL {
         let fits = rehearsal.stills.iter().filter_map(|still| {

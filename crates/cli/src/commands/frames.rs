@@ -1,37 +1,21 @@
 //! `faultline frames`: draws the stage at every pause and outcome of a lesson, and lists layout defects.
 
 use std::fmt::Write;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use faultline_course::{Lesson, content, plain_text};
 use faultline_model::text::escape;
-use faultline_player::rehearsal::{Still, rehearse, rehearse_quiz};
-use faultline_scene::{Frame, WINDOWS, Window};
-use faultline_verify::frames::{self, DefectGroup};
-use miette::{IntoDiagnostic, Result, WrapErr, miette};
+use faultline_player::rehearsal::Still;
+use faultline_scene::{Frame, Planner, WINDOWS, Window, WindowMode};
+use faultline_verify::frames::{self, DefectGroup, Part};
+use miette::{IntoDiagnostic, Result, miette};
 use serde::Serialize;
 
 use super::verify::load_lesson;
+use crate::contact_sheet::{self, STYLE, write_file};
 use crate::language;
 use crate::outcome::{Outcome, print, print_json};
-
-/// The style sheets that a frame needs, for a file next to [`TYPEFACE_FILE`].
-const STYLE: &str = concat!(
-    "@font-face { font-family: Figtree; font-weight: 400 800; src: url(figtree.woff2); }\n",
-    include_str!("../../../../style/tokens.css"),
-    include_str!("../../../../style/scene.css"),
-);
-const TYPEFACE: &[u8] = include_bytes!("../../../../assets/fonts/figtree.woff2");
-const TYPEFACE_FILE: &str = "figtree.woff2";
-
-const CONTACT_SHEET_STYLE: &str =
-    "body { margin: 16px; font: 14px var(--sans); color: var(--ink); background: var(--bg); }
-h2 { margin: 16px 0 8px; }
-figure { display: inline-table; width: 0; margin: 0 12px 12px 0; vertical-align: top; }
-figure > svg { display: block; outline: 1px solid gray; }
-figcaption p { margin: 0; color: crimson; }";
 
 /// The maximum number of defects printed per step.
 const MAX_LISTED_DEFECTS: usize = 8;
@@ -105,13 +89,15 @@ impl Args {
 
 fn parse_window(text: &str) -> Result<Window, String> {
     let extent = |text: &str| text.parse().ok().filter(|pixels| WINDOW_EXTENTS.contains(pixels));
-    let presented = text.strip_suffix(Window::PRESENTING_SUFFIX);
-    let window = presented.unwrap_or(text).split_once('x').and_then(|(width, height)| {
-        Some(Window { width: extent(width)?, height: extent(height)?, is_presenting: presented.is_some() })
-    });
+    let with_suffix = |mode: WindowMode| Some((text.strip_suffix(mode.suffix())?, mode));
+    let special = with_suffix(WindowMode::Embed).or(with_suffix(WindowMode::Presentation));
+    let (size, mode) = special.unwrap_or((text, WindowMode::Page));
+    let window = size
+        .split_once('x')
+        .and_then(|(width, height)| Some(Window { width: extent(width)?, height: extent(height)?, mode }));
     let (min, max) = WINDOW_EXTENTS.into_inner();
     window.ok_or_else(|| {
-        format!("expected a width and a height from {min} to {max}, such as 390x664 or 1024x768-present")
+        format!("expected a width and a height from {min} to {max}, such as 390x664 or 700x560-embed")
     })
 }
 
@@ -132,28 +118,26 @@ fn translate(lesson: &Lesson, lang: &str) -> Result<Lesson> {
 
 fn draw_lesson(lesson: Lesson, args: &Args) -> Result<Vec<StepReport>> {
     let count = lesson.steps.len();
-    let steps: Vec<usize> = match args.step {
-        None => (0..count).filter(|&step| frames::is_staged(&lesson, step)).collect(),
-        Some(number) if (1..=count).contains(&number) => vec![number - 1],
+    let parts = match args.step {
+        None => Part::all(&lesson),
+        Some(number) if (1..=count).contains(&number) => vec![Part::Step(number - 1)],
         Some(number) => {
             return Err(miette!("there is no step {number}; expected a number from 1 to {count}"));
         }
     };
     let lesson = Arc::new(lesson);
-    let mut sheets = vec![String::new(); args.windows().len()];
+    let mut sheets = vec![(String::new(), Planner::default()); args.windows().len()];
     let mut reports = vec![];
-    let steps = steps
-        .into_iter()
-        .map(|index| ("step", index + 1, lesson.steps[index].title.clone(), rehearse(&lesson, index)));
-    let quiz = lesson.quiz.iter().enumerate().filter(|_| args.step.is_none()).filter_map(|(index, it)| {
-        Some(("quiz", index + 1, plain_text(&it.question), rehearse_quiz(&lesson, index)?))
-    });
-    for (part, step, title, rehearsal) in steps.chain(quiz) {
-        let context = || format!("{part} {step} ({title}) can't be played");
-        let stills = rehearsal.into_diagnostic().wrap_err_with(context)?.stills;
+    for part in parts {
+        let stills = part.stills(&lesson).map_err(|error| miette!(error))?;
+        let (part, step, title) = match part {
+            Part::Step(index) => ("step", index + 1, lesson.steps[index].title.clone()),
+            Part::Quiz(_) if stills.is_empty() => continue,
+            Part::Quiz(index) => ("quiz", index + 1, plain_text(&lesson.quiz[index].question)),
+        };
         let mut defects = vec![];
-        for (&window, sheet) in args.windows().iter().zip(&mut sheets) {
-            let drawn = frames::draw(&stills, window);
+        for (&window, (sheet, planner)) in args.windows().iter().zip(&mut sheets) {
+            let drawn = frames::draw_after(&stills, window, planner);
             frames::collect_defects(&mut defects, &stills, &drawn, window);
             let Some(dir) = &args.out else { continue };
             let _ = writeln!(sheet, "<h2>{part} {step}: {}</h2>", escape(&title));
@@ -172,14 +156,8 @@ fn draw_lesson(lesson: Lesson, args: &Args) -> Result<Vec<StepReport>> {
         });
     }
     if let Some(dir) = &args.out {
-        write_file(dir, TYPEFACE_FILE, TYPEFACE)?;
-        let title = escape(&lesson.title);
-        for (window, sheet) in args.windows().iter().zip(sheets) {
-            let head = format!(
-                "<meta charset=\"utf-8\"><title>{title}</title><style>{STYLE}{CONTACT_SHEET_STYLE}</style>"
-            );
-            let page = format!("<!doctype html>\n{head}\n{sheet}");
-            write_file(dir, &format!("index-{window}.html"), page.as_bytes())?;
+        for (&window, (sheet, _)) in args.windows().iter().zip(sheets) {
+            contact_sheet::write(dir, &lesson.title, window, &sheet)?;
         }
     }
     Ok(reports)
@@ -191,11 +169,5 @@ fn figure(still: &Still, frame: &Frame) -> String {
     for defect in faultline_scene::check(frame).iter().take(MAX_LISTED_DEFECTS) {
         let _ = write!(caption, "<p>{}</p>", escape(&defect.to_string()));
     }
-    format!("<figure>{}<figcaption>{caption}</figcaption></figure>\n", frame.to_svg())
-}
-
-fn write_file(dir: &Path, name: &str, contents: &[u8]) -> Result<()> {
-    let path = dir.join(name);
-    let result = fs::create_dir_all(dir).and_then(|()| fs::write(&path, contents));
-    result.into_diagnostic().wrap_err_with(|| format!("cannot write {}", path.display()))
+    contact_sheet::figure(&frame.to_svg(), &caption)
 }
