@@ -14,4 +14,4 @@ jobs:
   test:
     uses: ./.github/workflows/test.yml
     with:
-      parts: '["lint,native", "browser,trunk", "seeds,plays,pars,searches,experiments,generated", "tutorial", "tools", "release,engines"]'
+      parts: '["lint,native", "browser,trunk", "seeds,plays,frames,pars,searches,experiments,generated", "tutorial", "tools", "release,engines"]'

@@ -247,11 +247,12 @@ impl Stretch {
 fn track_viewport(field: NodeRef<Div>, stretch: RwSignal<Stretch>) -> RwSignal<Viewport> {
     let (size, viewport) = (use_element_size(field), RwSignal::new(Viewport::new(MIN_SIZE.0, MIN_SIZE.1)));
     let (setup, mode, lesson) = (use_stage_setup(), use_view_mode(), use_current_lesson());
-    let has_screens = Memo::new(move |_| {
-        lesson.status().is_some() && !mode.shows_details() && setup.staging().casting.has_screens()
+    let rigid_parts = Memo::new(move |_| {
+        let (is_lesson, staging) = (lesson.status().is_some() && !mode.shows_details(), setup.staging());
+        (is_lesson && staging.casting.has_screens(), staging.casting.figure.filter(|_| is_lesson))
     });
     effect(move |_| {
-        let has_screens = has_screens.get();
+        let (has_screens, figure) = rigid_parts.get();
         size.width.track();
         size.height.track();
         // Measure directly, because the first resize event arrives only after the first render.
@@ -265,7 +266,7 @@ fn track_viewport(field: NodeRef<Div>, stretch: RwSignal<Stretch>) -> RwSignal<V
             let (width, height) = (width.max(MIN_SIZE.0), height.max(MIN_SIZE.1));
             let canvas =
                 Canvas { width, height, spare_height: room.spare - room.taken, density: Density::Lesson };
-            let Canvas { width, height, .. } = if has_screens { canvas.fit_for_screens() } else { canvas };
+            let Canvas { width, height, .. } = canvas.enlarged_for(has_screens, figure);
             stretch.set(room);
             viewport.update(|viewport| viewport.resize(width, height));
         }

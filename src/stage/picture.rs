@@ -76,8 +76,8 @@ fn draw(stage: StageContext, layers: [NodeRef<G>; 2], rebuilt: RwSignal<()>) {
         let is_same_scene = last.as_ref().is_some_and(|last| Rc::ptr_eq(&last.0, &scene));
         let is_same_layout = last.as_ref().is_some_and(|last| Rc::ptr_eq(&last.1, &layout));
         let motion = match untrack(|| stage.playback.is_playing()) {
-            // In a new step, or after a resize or zoom, messages appear in place along with their links.
-            _ if is_still || !is_same_layout => Motion::None,
+            _ if is_still => Motion::None,
+            _ if !is_same_layout => Motion::Rearranging,
             true if !scene.paused => Motion::Playing,
             _ => Motion::Paused,
         };

@@ -24,15 +24,23 @@ const TARGET_PX: f64 = 44.0;
 /// The duration of the `.fading` animation in `style/stage.css`.
 const FADE_DURATION: Duration = Duration::from_millis(500);
 
-/// How messages reach their computed positions.
+/// How items reach their computed positions.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Motion {
     /// Immediately.
     None,
+    /// The layout has changed. Machines glide to their new places, and messages appear along with their links.
+    Rearranging,
     /// Time is running, so only sudden jumps are eased.
     Playing,
     /// Time is stopped, so every change is eased.
     Paused,
+}
+
+impl Motion {
+    fn eases_messages(self) -> bool {
+        matches!(self, Motion::Playing | Motion::Paused)
+    }
 }
 
 /// The elements of the current frame.
@@ -65,6 +73,8 @@ struct Sprite {
 impl Renderer {
     /// Replaces the frame. `layers` are the parents of the fixed and the moving items.
     pub fn show(&mut self, frame: Frame, layers: &[Element; 2], motion: Motion) {
+        let is_resized = self.frame.as_ref().is_none_or(|old| old.width != frame.width);
+        let motion = if is_resized { Motion::None } else { motion };
         self.fixed.apply(&layers[0], &frame.items, motion);
         self.moving.apply(&layers[1], &frame.moving, motion);
         self.frame = Some(frame);
@@ -199,7 +209,7 @@ impl Sprite {
             (None, Some(role)) => set(&inner, "role", role),
             (None, None) => set(&inner, "aria-hidden", "true"),
         }
-        let origin = item.origin.filter(|_| motion != Motion::None).unwrap_or(item.at);
+        let origin = item.origin.filter(|_| motion.eases_messages()).unwrap_or(item.at);
         let lag = Point { x: origin.x - item.at.x, y: origin.y - item.at.y };
         let sprite = Sprite { item: item.clone(), outer, inner, index: None, lag, shown: None };
         sprite.write(item, None);
@@ -209,7 +219,10 @@ impl Sprite {
     fn update(&mut self, item: &Item, motion: Motion) -> &mut Sprite {
         let old = &self.item;
         let is_jump = motion == Motion::Paused || old.at.distance(item.at) > MAX_STEP_PX;
-        if motion == Motion::None {
+        if motion == Motion::Rearranging && item.key.is_part_of_machine() {
+            let [from, to] = [old, item].map(|it| it.bounds.center());
+            self.lag = self.lag.moved(from, 1.0).moved(to, -1.0);
+        } else if !motion.eases_messages() {
             self.lag = Point::default();
         } else if item.origin.is_some() && is_jump {
             self.lag = Point { x: self.lag.x + old.at.x - item.at.x, y: self.lag.y + old.at.y - item.at.y };
@@ -282,7 +295,7 @@ impl Sprite {
 
     fn remove(&self, motion: Motion) {
         let element = self.outer.clone();
-        if matches!(self.item.key, Key::Lost(_)) && motion != Motion::None {
+        if matches!(self.item.key, Key::Lost(_)) && motion.eases_messages() {
             set(&element, "class", "fading");
             set_timeout(move || element.remove(), FADE_DURATION);
         } else {

@@ -17,11 +17,12 @@ pub fn ViewTool() -> impl IntoView {
     let stage = use_stage();
     let current = Memo::new(move |_| stage.arrangement.with(Arrangement::slug));
     let is_free = Memo::new(move |_| matches!(*stage.arrangement.read(), Arrangement::Free(_)));
+    let authored = move || untrack(|| stage.setup.staging().arrangement.clone());
+    let own = Some(authored()).filter(|it| Arrangement::from_slug(it.slug()).is_none());
     let on_change = move |event| {
-        if let Some(arrangement) = Arrangement::from_slug(&event_target_value(&event)) {
-            announce(tr!("Layout: {layout}", layout = arrangement.label()));
-            select(stage, arrangement);
-        }
+        let arrangement = Arrangement::from_slug(&event_target_value(&event)).unwrap_or_else(authored);
+        announce(tr!("Layout: {layout}", layout = arrangement.label()));
+        select(stage, arrangement);
     };
     let option = move |arrangement: Arrangement| {
         let slug = arrangement.slug();
@@ -46,7 +47,7 @@ pub fn ViewTool() -> impl IntoView {
     view! {
         <label class="field">
             <span>{tr!("Layout")}</span>
-            <select class="select" on:change=on_change>{Arrangement::all().into_iter().map(option).collect_view()}</select>
+            <select class="select" on:change=on_change>{own.into_iter().chain(Arrangement::all()).map(option).collect_view()}</select>
         </label>
         {move || is_free.get().then(|| switch(tr!("Arrange: drag nodes, or arrow keys"), stage.arranging))}
         {switch(tr!("Clocks"), stage.show_clocks)}

@@ -65,6 +65,8 @@ enum Part {
     Seeds,
     /// (full) The remaining random plays of the lessons and puzzles
     Plays,
+    /// (full) Every scene in every window, and the record of the pictures
+    Frames,
     /// (full) The proofs of the puzzles' pars and repairs
     Pars,
     /// (full) The model checker's and the lab's longest searches
@@ -100,7 +102,7 @@ const STEPS: &[Step] = {
         ("Project lints", &[Lint], |_| tidy::run().map(|()| Outcome::Passed)),
         (
             "Compiling the native tests with Clippy",
-            &[Lint, Native, Seeds, Plays, Pars, Searches, Experiments, Generated],
+            &[Lint, Native, Seeds, Plays, Frames, Pars, Searches, Experiments, Generated],
             |run| {
                 run.start_build(Build::Development)?;
                 run.suite = Suite::build(&[])?.filtered(&run.filter);
@@ -124,6 +126,7 @@ const STEPS: &[Step] = {
             run.suite.run_all_seeds(&mut run.report)
         }),
         ("All random plays", &[Plays], |run| run.slow_tests(native::PLAYS)),
+        ("Frames in all windows", &[Frames], |run| run.slow_tests(native::FRAMES)),
         ("Proofs of par", &[Pars], |run| run.slow_tests(native::PARS)),
         ("Long searches", &[Searches], |run| run.slow_tests(native::SEARCHES)),
         ("Experiments", &[Experiments], |run| run.slow_tests(native::EXPERIMENTS)),

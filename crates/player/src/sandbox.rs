@@ -6,8 +6,7 @@ use faultline_course::{
     Stage, Step,
 };
 use faultline_i18n::{tr, translate};
-use faultline_model::{Kind, NodeId};
-use faultline_sim::{AnyWorld, Scenario};
+use faultline_sim::Scenario;
 
 use crate::prepare::prepare_setup;
 
@@ -59,22 +58,7 @@ pub fn adapt(authored: &Lesson, scenario: &Scenario) -> Lesson {
         // Only the code for the page's own figure has been fetched.
         let figure = info.filter(|info| info.slug == authored.protocol).and_then(|info| info.figure);
         (lesson.casting, lesson.labels) = (Casting { figure, ..Casting::default() }, Labels::default());
-        lesson.layout = catalog::build(scenario).map_or(Arrangement::Ring, |world| arrange(world.as_ref()));
+        lesson.layout = Arrangement::Auto;
     }
     Lesson { steps: vec![step], ..lesson }
-}
-
-/// Picks a layout: side by side for up to two servers, tiers if no two servers with the same role are linked, and a
-/// ring otherwise.
-fn arrange(world: &dyn AnyWorld) -> Arrangement {
-    let cast = world.cast();
-    let servers: Vec<NodeId> = cast.of_kind(Kind::Server).collect();
-    let pairs = servers.iter().flat_map(|&a| servers.iter().map(move |&b| (a, b))).filter(|(a, b)| a != b);
-    let (peers, others): (Vec<_>, Vec<_>) = pairs.partition(|&(a, b)| cast.role(a) == cast.role(b));
-    let has_tiers = !others.is_empty() || cast.len() > servers.len();
-    match servers.len() {
-        0..=2 => Arrangement::Pair,
-        _ if has_tiers && !peers.iter().any(|&(a, b)| world.has_link(a, b)) => Arrangement::Tiers(vec![]),
-        _ => Arrangement::Ring,
-    }
 }

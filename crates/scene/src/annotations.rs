@@ -1,4 +1,4 @@
-//! The outcome banner, the notes, and the band that holds both on a phone.
+//! The outcome banner, the notes, and the band that holds the banner and any note that has no room by its speaker.
 
 use crate::describe::join;
 use crate::geometry::{Point, Rect, point, rect};
@@ -31,7 +31,7 @@ fn largest_bubble(texts: &str, max_width: f64) -> Point {
 
 /// Finds room next to each speaker for any of its notes. A note with no room goes in the band instead.
 pub(crate) fn reserve_note_slots(layout: &mut Layout, needs: &Requirements) {
-    if needs.notes.is_empty() {
+    if needs.notes.is_empty() || layout.canvas.is_phone() {
         return;
     }
     let area = layout.regions.area;
@@ -76,7 +76,6 @@ fn around(anchor: Rect, size: Point, area: Rect) -> Vec<Rect> {
 
 /// Returns the items for the banner and the notes.
 pub(crate) fn items(layout: &Layout, scene: &Scene) -> Vec<Item> {
-    let regions = layout.regions;
     let mut items: Vec<Item> = vec![];
     let mut unplaced = None;
     for note in scene.notes.iter().rev() {
@@ -86,14 +85,16 @@ pub(crate) fn items(layout: &Layout, scene: &Scene) -> Vec<Item> {
             _ => unplaced = unplaced.or(Some(note)),
         }
     }
-    let mut banner = scene.banner.as_ref();
-    if let Some((bounds, banner)) = regions.banner.and_then(|bounds| Some((bounds, banner.take()?))) {
-        items.push(banner_item(banner, bounds));
+    let Some(mut band) = layout.regions.band else { return items };
+    match (&scene.banner, unplaced) {
+        (Some(banner), Some(note)) if layout.canvas.is_roomy() => {
+            items.push(banner_item(banner, band.take_left(band.width * 0.47)));
+            band.take_left(NOTE_GAP);
+            items.push(band_note(note, scene, band));
+        }
+        (Some(banner), note) if banner.is_final || note.is_none() => items.push(banner_item(banner, band)),
+        (_, note) => items.extend(note.map(|note| band_note(note, scene, band))),
     }
-    items.extend(regions.band.and_then(|band| match (banner, unplaced) {
-        (Some(banner), note) if banner.is_final || note.is_none() => Some(banner_item(banner, band)),
-        (_, note) => note.map(|note| band_note(note, scene, band)),
-    }));
     items
 }
 
@@ -123,7 +124,7 @@ pub(crate) fn draw_bubble(pen: &mut Pen, bounds: Rect, anchor: Rect) {
 }
 
 /// Draws a note in the band, after a small drawing of its speaker and the speaker's name.
-fn band_note(note: &Note, scene: &Scene, band: Rect) -> Item {
+pub(crate) fn band_note(note: &Note, scene: &Scene, band: Rect) -> Item {
     let speaker = scene.node_or_row_head(note.node).filter(|_| note.to.is_none());
     let is_phone = band.x == 0.0;
     let font = if is_phone { Font::regular(14.5) } else { NOTE_FONT };
@@ -137,7 +138,8 @@ fn band_note(note: &Note, scene: &Scene, band: Rect) -> Item {
     let bounds = if is_phone {
         in_band(band)
     } else {
-        Rect::around(band.center(), (font.width(&text) + art + 25.0).min(band.width), band.height)
+        let width = (font.width(&text) + art + 25.0).min(band.width);
+        rect(band.center().x - width / 2.0, band.y, width, (band.height - 4.0).min(54.0))
     };
     let mut pen = Pen::default();
     pen.rect("bubble", bounds, 14.0);
@@ -191,7 +193,7 @@ fn banner_item(banner: &Banner, strip: Rect) -> Item {
     let strip = if is_band { in_band(strip) } else { strip };
     let (height, icon_size, number, largest): (f64, f64, _, u8) = match strip.height {
         _ if is_band => (38.0, 20.0, Font::bold(22.0), 16),
-        ..60.0 => (strip.height.min(44.0), 22.0, Font::bold(26.0), 17),
+        ..60.0 => (42.0, 22.0, Font::bold(26.0), 19),
         _ => (54.0, 26.0, Font::bold(32.0), 21),
     };
     let (gap, padding) = (icon_size / 2.0 - 3.0, if is_band { 12.0 } else { height * 0.4 });

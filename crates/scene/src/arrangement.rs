@@ -1,33 +1,91 @@
-//! Arrangements of nodes on the stage, set by a lesson or chosen by the learner.
+//! The templates that a picture is composed from, one of which a lesson names as its `layout`.
 
 use faultline_i18n::tr;
 use faultline_model::{Cast, SortedSet};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-/// An arrangement of nodes. Variants that take a list fall back to a default arrangement if it is empty.
+use crate::geometry::{Point, point};
+
+/// A template for the picture. Each has a wide form, and a tall one for phones and embeds. A figure goes below the
+/// machines unless the template says otherwise.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Arrangement {
+    /// The plain default, which works for any cast: rows, a ring, tiers or a grid.
+    #[default]
+    Auto,
     /// Servers side by side, with their clients on the outside.
     Pair,
-    /// Servers on a circle, clients outside it.
-    #[default]
+    /// Two servers, each with its user's screen, around a figure that compares them.
+    Sites,
+    /// Servers on a circle, clients outside it. A `ring` or `network` figure places the servers itself.
     Ring,
+    /// Three to seven peers that all talk to each other, each on a disc whose rim is its timer.
+    Cluster,
+    /// A column of machines, each beside its row of a `logs`, `tally` or `queues` figure. Clients face them.
+    Rows,
+    /// Like `rows`, with the other servers beside the clients, because they talk to every row.
+    Hub,
+    /// A sketch of the places: `{map: {wide: [". S1 .", "Ana . Bo"]}}`.
+    Map(NodeMap),
     /// Servers in a line, starting with the head.
     Chain,
     /// The first server in the middle, the others around it.
     Star,
     /// Servers in rows and columns.
     Grid,
-    /// Rows of nodes from top to bottom: `{tiers: [[C1], [S1, S2]]}`. By default, nodes are grouped by
-    /// function, with clients on top.
+    /// Tiers from left to right, or from top to bottom in the tall form: `{tiers: [[C1], [S1, S2]]}`. By default,
+    /// nodes are grouped by function, starting with the clients.
     Tiers(Vec<Vec<String>>),
     /// Geographic regions: `{regions: [{name: Europe, nodes: [S1, S2]}]}`. By default, servers are spread
     /// over three regions.
     Regions(Vec<Region>),
     /// Explicit positions: `{free: [{node: S1, x: 500, y: 100}]}`. Unlisted nodes are placed on the ring.
     Free(Vec<NodePosition>),
+}
+
+/// The places of the nodes, as lines of names that are spread evenly over the stage.
+///
+/// A `.` is an empty place, and `A|B` is for whichever of two nodes a run has. A node that is named in several places goes
+/// between them. If the first line ends with `figure`, the figure goes beside the machines.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NodeMap {
+    /// The lines from top to bottom, for laptops and monitors.
+    pub wide: Vec<String>,
+    /// The lines for phones and embeds, if they differ.
+    #[serde(default)]
+    pub tall: Vec<String>,
+}
+
+impl NodeMap {
+    const EMPTY_PLACE: &str = ".";
+    const FIGURE: &str = "figure";
+
+    fn lines(&self, is_tall: bool) -> &[String] {
+        if is_tall && !self.tall.is_empty() { &self.tall } else { &self.wide }
+    }
+
+    pub(crate) fn has_figure_beside(&self, is_tall: bool) -> bool {
+        self.lines(is_tall).first().is_some_and(|line| line.ends_with(NodeMap::FIGURE))
+    }
+
+    /// Returns each name with its place, from (0, 0) at the top left to (1, 1) at the bottom right.
+    pub(crate) fn places(&self, is_tall: bool) -> Vec<(&str, Point)> {
+        let fraction =
+            |index: usize, count: usize| if count > 1 { index as f64 / (count - 1) as f64 } else { 0.5 };
+        let (lines, mut places) = (self.lines(is_tall), vec![]);
+        for (row, line) in lines.iter().enumerate() {
+            let names = || line.split(' ').filter(|name| !name.is_empty() && *name != NodeMap::FIGURE);
+            let count = names().count();
+            for (column, name) in names().enumerate().filter(|(_, name)| *name != NodeMap::EMPTY_PLACE) {
+                let at = point(fraction(column, count), fraction(row, lines.len()));
+                places.extend(name.split('|').map(|name| (name, at)));
+            }
+        }
+        places
+    }
 }
 
 /// A geographic group of nodes.
@@ -81,9 +139,10 @@ pub enum ArrangementError {
 const MAX_LISTED_NAMES: usize = 8;
 
 impl Arrangement {
-    /// Returns every kind of layout with default parameters, in menu order.
-    pub fn all() -> [Arrangement; 8] {
+    /// Returns the layouts that suit any cast, with default parameters, in menu order.
+    pub fn all() -> [Arrangement; 9] {
         [
+            Arrangement::Auto,
             Arrangement::Pair,
             Arrangement::Ring,
             Arrangement::Chain,
@@ -98,7 +157,14 @@ impl Arrangement {
     /// Returns the identifier used in URLs and menus, such as "ring".
     pub fn slug(&self) -> &'static str {
         match self {
+            Arrangement::Auto => "auto",
             Arrangement::Pair => "pair",
+            Arrangement::Sites => "sites",
+            Arrangement::Cluster => "cluster",
+            Arrangement::Rows => "rows",
+            Arrangement::Hub => "hub",
+            Arrangement::Map(_) => "map",
+
             Arrangement::Ring => "ring",
             Arrangement::Chain => "chain",
             Arrangement::Star => "star",
@@ -112,6 +178,12 @@ impl Arrangement {
     /// Returns the translated display name.
     pub fn label(&self) -> &'static str {
         match self {
+            Arrangement::Auto => tr!("Automatic"),
+            Arrangement::Sites
+            | Arrangement::Cluster
+            | Arrangement::Rows
+            | Arrangement::Hub
+            | Arrangement::Map(_) => tr!("As in the lesson"),
             Arrangement::Pair => tr!("Pair"),
             Arrangement::Ring => tr!("Ring"),
             Arrangement::Chain => tr!("Chain"),
@@ -134,18 +206,21 @@ impl Arrangement {
     ///
     /// Returns the first unknown, duplicate or missing node, empty group, or out-of-bounds position.
     pub fn check(&self, cast: &Cast) -> Result<(), ArrangementError> {
-        let (names, must_list_all): (Vec<&String>, bool) = match self {
+        let (names, must_list_all): (Vec<&str>, bool) = match self {
             Arrangement::Tiers(tiers) => {
                 if tiers.iter().any(Vec::is_empty) {
                     return Err(ArrangementError::Empty("tier"));
                 }
-                (tiers.iter().flatten().collect(), !tiers.is_empty())
+                (tiers.iter().flatten().map(String::as_str).collect(), !tiers.is_empty())
             }
             Arrangement::Regions(regions) => {
                 if regions.iter().any(|region| region.nodes.is_empty()) {
                     return Err(ArrangementError::Empty("region"));
                 }
-                (regions.iter().flat_map(|region| &region.nodes).collect(), !regions.is_empty())
+                (
+                    regions.iter().flat_map(|region| &region.nodes).map(String::as_str).collect(),
+                    !regions.is_empty(),
+                )
             }
             Arrangement::Free(positions) => {
                 if let Some(position) =
@@ -153,7 +228,14 @@ impl Arrangement {
                 {
                     return Err(ArrangementError::OutOfBounds(position.node.clone()));
                 }
-                (positions.iter().map(|position| &position.node).collect(), false)
+                (positions.iter().map(|position| position.node.as_str()).collect(), false)
+            }
+            Arrangement::Map(map) => {
+                let places = [map.places(false), map.places(true)].concat();
+                let names: SortedSet<&str> = places.iter().map(|(name, _)| *name).collect();
+                // A repair may add a node, so an unknown name is a mistake only if some node has no place.
+                let is_complete = cast.iter().all(|(_, member)| names.contains(&&*member.name));
+                (names.iter().copied().filter(|_| !is_complete).collect(), false)
             }
             _ => (vec![], false),
         };
@@ -164,12 +246,12 @@ impl Arrangement {
                     cast.iter().take(MAX_LISTED_NAMES).map(|(_, member)| &*member.name).collect();
                 let ellipsis = if cast.len() > MAX_LISTED_NAMES { ", …" } else { "" };
                 return Err(ArrangementError::UnknownNode {
-                    name: name.clone(),
+                    name: name.to_owned(),
                     nodes: format!("{}{ellipsis}", nodes.join(", ")),
                 });
             }
-            if !seen.insert(name.as_str()) {
-                return Err(ArrangementError::DuplicateNode(name.clone()));
+            if !seen.insert(name) {
+                return Err(ArrangementError::DuplicateNode(name.to_owned()));
             }
         }
         let missing =

@@ -2,17 +2,28 @@
 
 use std::fmt;
 
+use faultline_model::FigureKind;
+
 use crate::geometry::{Point, point};
 
-/// The smallest canvas that holds screens, including its spare height, in CSS pixels.
-pub(crate) const MIN_SCREEN_CANVAS: Point = point(390.0, 388.0);
+/// The smallest canvas that screens and figures are composed for, including its spare height, in CSS pixels.
+const MIN_COMPOSED_SIZE: Point = point(390.0, 388.0);
 
-/// The windows in which lessons are checked: a phone with its toolbars showing, a tablet, a laptop, and
-/// presentations on a 4:3 and a 16:9 projector.
-pub const WINDOWS: [Window; 5] = [
-    Window::new(390, 664),
+/// The windows in which every lesson is checked.
+pub const MAIN_WINDOWS: [Window; 3] = [Window::PHONE, Window::LAPTOP, Window::EMBED];
+
+/// The windows in which the built-in lessons are checked for a release. After [`MAIN_WINDOWS`], they are another laptop,
+/// two monitors, a tablet held both ways, a small phone, and presentations on a 4:3 and a 16:9 projector.
+pub const WINDOWS: [Window; 11] = [
+    Window::PHONE,
+    Window::LAPTOP,
+    Window::EMBED,
+    Window::new(1280, 720),
+    Window::MONITOR,
+    Window::new(1920, 950),
+    Window::new(820, 1100),
     Window::new(1024, 768),
-    Window::new(1440, 900),
+    Window::new(360, 640),
     Window::presenting(1024, 768),
     Window::presenting(1920, 1080),
 ];
@@ -22,6 +33,8 @@ pub const WINDOWS: [Window; 5] = [
 const PRESENTATION_SIZE: (f64, f64) = (720.0, 540.0);
 /// The height that the text on a phone can give up to a crowded picture, in pixels.
 const SPARE_HEIGHT: f64 = 56.0;
+/// The height of the picture above the text on an upright tablet, in pixels.
+const TABLET_HEIGHT: f64 = 560.0;
 
 /// A browser window that shows a lesson. It's displayed as `1440x900`, `700x560-embed` or `1024x768-present`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,6 +89,15 @@ impl Window {
         Window { width, height, mode: WindowMode::Presentation }
     }
 
+    /// Returns the least height of a machine in a scene of up to seven, in pixels before magnification.
+    pub fn min_machine_height(self) -> f64 {
+        match (self.mode, self.width, self.height) {
+            (WindowMode::Page, 1440.., 900..) => 80.0,
+            (WindowMode::Page, 1280.., 650..) | (WindowMode::Page, 820.., 1000..) => 64.0,
+            _ => 40.0,
+        }
+    }
+
     /// Returns the factor by which the page is magnified, which is 1 outside of presentation mode.
     pub fn magnification(self) -> f64 {
         let (width, height) = (f64::from(self.width), f64::from(self.height));
@@ -127,36 +149,67 @@ impl Canvas {
     /// Returns the picture's size on the lesson page, before magnification. A lower pane is a chart or a
     /// space-time diagram.
     ///
-    /// This mirrors `style/shell.css` and `style/present.css`, and end-to-end tests check that they agree.
+    /// This mirrors `shell.css`, `embed.css` and `present.css`, and end-to-end tests check that they agree.
     pub fn lesson(window: Window, has_lower_pane: bool) -> Canvas {
         let [width, height] = [window.width, window.height].map(|it| f64::from(it) / window.magnification());
-        if window.mode == WindowMode::Embed {
-            return Canvas::new(width, (height / 2.0 - 61.0).min(334.0), Density::Lesson);
-        }
-        if window.width < 700 {
-            let height = if has_lower_pane { 320.0 } else { (height / 2.0).clamp(320.0, 440.0) };
-            let spare_height = if has_lower_pane || window.height < 650 { 0.0 } else { SPARE_HEIGHT };
-            return Canvas { width, height, spare_height, density: Density::Lesson };
-        }
-        let (text_pane, header, transport, lower_pane) = if window.mode == WindowMode::Presentation {
-            ((width * 0.33).clamp(290.0, 340.0), 0.0, 44.0, 124.0)
-        } else {
-            (if window.width < 1200 { 360.0 } else { 440.0 }, 60.0, 64.0, 220.0)
+        let page_text = if window.width < 1200 { 360.0 } else { 440.0 };
+        // The bars are the header or the footer, and the playback bar.
+        let (text_pane, bars, lower_pane) = match (window.mode, window.width, window.height) {
+            (WindowMode::Embed, 600.., _) => ((width * 0.38).min(width - 390.0).min(400.0), 84.0, 132.0),
+            (_, ..700, _) => {
+                let height = if has_lower_pane { 320.0 } else { (height / 2.0).clamp(320.0, 440.0) };
+                let spare_height = if has_lower_pane || window.height < 620 { 0.0 } else { SPARE_HEIGHT };
+                return Canvas { width, height, spare_height, density: Density::Lesson };
+            }
+            (WindowMode::Presentation, ..) => ((width * 0.33).clamp(290.0, 340.0), 44.0, 124.0),
+            (_, ..1100, 1000..) => return Canvas::new(width, TABLET_HEIGHT, Density::Lesson),
+            (_, _, ..800) => (page_text, 96.0, 150.0),
+            _ => (page_text, 124.0, 220.0),
         };
-        let height = height - header - transport - if has_lower_pane { lower_pane } else { 0.0 };
+        let height = height - bars - if has_lower_pane { lower_pane } else { 0.0 };
         Canvas::new((width - text_pane).round(), height.round(), Density::Lesson)
     }
 
-    /// Enlarges the canvas to the smallest size that holds screens, which can't shrink as machines do. The page scales
-    /// such a picture down.
+    /// Enlarges the canvas to the smallest size that holds a casting's screens and its figure, which can't shrink as
+    /// machines and queues do. The page scales such a picture down.
     #[must_use]
-    pub fn fit_for_screens(self) -> Canvas {
-        let height = self.height.max(MIN_SCREEN_CANVAS.y - self.spare_height);
-        Canvas { width: self.width.max(MIN_SCREEN_CANVAS.x), height, ..self }
+    pub fn enlarged_for(self, has_screens: bool, figure: Option<FigureKind>) -> Canvas {
+        let cramps_figure =
+            self.width < MIN_COMPOSED_SIZE.x && figure.is_some_and(|it| it != FigureKind::Queues);
+        if !has_screens && !cramps_figure {
+            return self;
+        }
+        let height = self.height.max(MIN_COMPOSED_SIZE.y - self.spare_height);
+        Canvas { width: self.width.max(MIN_COMPOSED_SIZE.x), height, ..self }
     }
 
-    /// Returns `true` if the picture is too narrow for notes next to their speakers.
+    /// Returns `true` if the picture is so narrow that templates take their tall form, and notes go in a band.
     pub fn is_phone(self) -> bool {
         self.width < 560.0
+    }
+
+    /// Returns `true` if the picture is as wide as on a laptop, and so has room for large type.
+    pub(crate) fn is_roomy(self) -> bool {
+        self.width >= 800.0
+    }
+
+    /// Returns `true` if the picture is as tall as on a monitor, and so can afford margins and a large banner.
+    pub(crate) fn is_lofty(self) -> bool {
+        self.is_roomy() && self.height >= 680.0
+    }
+
+    /// Returns the side of a drawing below which a machine shrinks only as the last resort. It gives a server the height
+    /// of [`Window::min_machine_height`].
+    pub(crate) fn least_art(self) -> f64 {
+        match self.density {
+            Density::Lesson if self.width >= 1000.0 && self.height >= 550.0 => 94.0,
+            Density::Lesson if self.is_roomy() => 75.0,
+            _ => 47.0,
+        }
+    }
+
+    /// Returns the side of a drawing that a figure shrinks to make room for.
+    pub(crate) fn typical_art(self) -> f64 {
+        if self.is_roomy() { 94.0 } else { 56.0 }
     }
 }

@@ -5,6 +5,8 @@
 
 mod places;
 
+use std::ops::RangeInclusive;
+
 use faultline_i18n::tr;
 use faultline_model::{Card, Hue, Time, Tint};
 
@@ -12,11 +14,11 @@ use crate::describe::join;
 use crate::geometry::{Point, Rect, point, rect};
 use crate::mark::{Align, Pen, Shape};
 use crate::package;
-use crate::props::{PropNeeds, Props};
+use crate::props::{PropNeeds, Props, Stance};
 use crate::requirements::NodeNeeds;
 use crate::screen::{Device, ScreenSize};
 use crate::tile;
-use crate::{Clocks, Density, Dial, Face, Font, Node, Queue, Row, Scene, Value};
+use crate::{Canvas, Clocks, Density, Dial, Face, Font, Node, Queue, Row, Scene, Value};
 
 /// The arrangement of a card's drawing and name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,6 +53,8 @@ pub(crate) struct Style {
     /// The width of the contents beyond which they wrap.
     wrap: f64,
     pub detail: Detail,
+    /// Whether the drawing is on a disc, as in a cluster.
+    pub has_disc: bool,
     /// The size of the screen that takes the place of the drawing and the name, if any.
     screen: Option<&'static ScreenSize>,
 }
@@ -83,44 +87,65 @@ const MEDIUM: Scale = scale(17.0, 14.0, 17.0, 16.0, 8.0, 30.0);
 const SMALL: Scale = scale(14.0, 14.0, 14.0, 14.0, 6.0, 24.0);
 
 const fn style(form: Form, art: f64, scale: &'static Scale, wrap: f64, detail: Detail) -> Style {
-    Style { form, art, scale, wrap, detail, screen: None }
+    Style { form, art, scale, wrap, detail, has_disc: false, screen: None }
 }
 
 /// A wrapping width that depends on how many cards share a row. See [`Style::sharing`].
 const SHARED: f64 = f64::INFINITY;
 
-/// The styles for ordinary nodes from best to worst, each with its cost in the layout search.
-pub(crate) const STYLES: [(f64, Style); 29] = [
-    (0.0, style(Form::Tall, 184.0, &LARGE, 250.0, Detail::Full)),
-    (0.5, style(Form::Tall, 148.0, &LARGE, 230.0, Detail::Full)),
-    (1.0, style(Form::Tall, 120.0, &LARGE, 210.0, Detail::Full)),
-    (1.8, style(Form::Tall, 96.0, &MEDIUM, 200.0, Detail::Full)),
-    (2.5, style(Form::Tall, 76.0, &MEDIUM, 170.0, Detail::Full)),
-    (2.8, style(Form::Tall, 84.0, &SMALL, 120.0, Detail::Full)),
-    (3.4, style(Form::Tall, 68.0, &SMALL, 112.0, Detail::Full)),
-    (3.6, style(Form::Row, 76.0, &MEDIUM, 250.0, Detail::Full)),
-    (3.9, style(Form::Tall, 56.0, &SMALL, 150.0, Detail::Full)),
-    (4.0, style(Form::Tall, 56.0, &SMALL, SHARED, Detail::Full)),
-    (4.2, style(Form::Tall, 56.0, &SMALL, 92.0, Detail::Full)),
-    (4.8, style(Form::Row, 56.0, &SMALL, 190.0, Detail::Full)),
-    (4.85, style(Form::Side, 56.0, &SMALL, 170.0, Detail::Full)),
-    (4.9, style(Form::Side, 56.0, &SMALL, 100.0, Detail::Full)),
-    (4.95, style(Form::Row, 56.0, &SMALL, SHARED, Detail::Full)),
-    (5.1, style(Form::Tall, 48.0, &SMALL, SHARED, Detail::Full)),
-    (5.3, style(Form::Tall, 42.0, &SMALL, SHARED, Detail::Full)),
-    (5.5, style(Form::Tall, 42.0, &SMALL, 88.0, Detail::Full)),
-    (5.6, style(Form::Row, 46.0, &SMALL, SHARED, Detail::Full)),
-    (5.7, style(Form::Side, 44.0, &SMALL, 120.0, Detail::Full)),
-    (5.8, style(Form::Row, 38.0, &SMALL, SHARED, Detail::Full)),
-    (6.5, style(Form::Row, 28.0, &SMALL, 176.0, Detail::Full)),
-    (6.7, style(Form::Row, 24.0, &SMALL, SHARED, Detail::Full)),
-    (6.9, style(Form::Row, 26.0, &SMALL, 118.0, Detail::Full)),
-    (16.0, style(Form::Row, 26.0, &SMALL, 118.0, Detail::Values)),
-    (16.5, style(Form::Tall, 30.0, &SMALL, 68.0, Detail::Values)),
-    (30.0, style(Form::Row, 26.0, &SMALL, 118.0, Detail::Status)),
-    (31.0, style(Form::Tall, 30.0, &SMALL, 68.0, Detail::Status)),
-    (36.0, style(Form::Tall, 26.0, &SMALL, 0.0, Detail::Name)),
+/// The sides of a drawing, from large to small.
+const ART_SIDES: [f64; 13] =
+    [184.0, 148.0, 120.0, 108.0, 94.0, 84.0, 75.0, 66.0, 56.0, 47.0, 43.0, 32.0, 24.0];
+
+/// The shapes of a card from best to worst: the form, the type sizes, the wrapping width, and the sides of the drawings
+/// that they suit.
+const SHAPES: [(Form, &Scale, f64, RangeInclusive<f64>); 13] = [
+    (Form::Tall, &LARGE, 250.0, 184.0..=184.0),
+    (Form::Tall, &LARGE, 220.0, 120.0..=148.0),
+    (Form::Tall, &MEDIUM, 200.0, 75.0..=108.0),
+    (Form::Tall, &SMALL, 150.0, 56.0..=56.0),
+    (Form::Tall, &SMALL, 116.0, 66.0..=94.0),
+    (Form::Tall, &SMALL, SHARED, 43.0..=94.0),
+    (Form::Tall, &SMALL, 90.0, 32.0..=56.0),
+    (Form::Row, &MEDIUM, 250.0, 75.0..=94.0),
+    (Form::Side, &MEDIUM, 200.0, 75.0..=94.0),
+    (Form::Row, &SMALL, 190.0, 24.0..=66.0),
+    (Form::Side, &SMALL, 170.0, 43.0..=94.0),
+    (Form::Side, &SMALL, 100.0, 43.0..=66.0),
+    (Form::Row, &SMALL, 118.0, 24.0..=56.0),
 ];
+
+/// The styles that leave something out, for casts that fit in no other.
+const LAST_RESORTS: [Style; 5] = [
+    style(Form::Row, 26.0, &SMALL, 118.0, Detail::Values),
+    style(Form::Tall, 30.0, &SMALL, 68.0, Detail::Values),
+    style(Form::Row, 26.0, &SMALL, 118.0, Detail::Status),
+    style(Form::Tall, 30.0, &SMALL, 68.0, Detail::Status),
+    style(Form::Tall, 26.0, &SMALL, 0.0, Detail::Name),
+];
+
+/// Returns the styles for ordinary nodes, in the order in which a card gives way.
+///
+/// It scales down to the canvas's least size, then loses its buttons' captions and puts its text beside the drawing, and
+/// then loses its values' labels. Only after that does the machine shrink further.
+pub(crate) fn styles(canvas: Canvas) -> Vec<Style> {
+    let (mut upright, mut sideways, mut unlabeled, mut small) = (vec![], vec![], vec![], vec![]);
+    for art in ART_SIDES {
+        for (form, scale, wrap, _) in SHAPES.into_iter().filter(|(.., sides)| sides.contains(&art)) {
+            let style = style(form, art, scale, wrap, Detail::Full);
+            match form {
+                Form::Side if canvas.density == Density::Workbench => {}
+                _ if art < canvas.least_art() => small.push(style),
+                Form::Tall => upright.push(style),
+                _ => sideways.push(style),
+            }
+            if art == canvas.least_art() && canvas.density == Density::Lesson {
+                unlabeled.push(Style { detail: Detail::Values, ..style });
+            }
+        }
+    }
+    [&upright[..], &sideways, &unlabeled, &small, &LAST_RESORTS].concat()
+}
 
 const fn token(art: f64) -> Style {
     style(Form::Token, art, &SMALL, 0.0, Detail::Name)
@@ -357,14 +382,17 @@ impl Style {
         if self.wrap == SHARED { Style { wrap: share.clamp(50.0, 190.0).floor(), ..self } } else { self }
     }
 
-    /// Returns `true` if the two styles differ at most in their wrapping width.
-    pub fn is_variant_of(self, other: Style) -> bool {
-        Style { wrap: other.wrap, ..self } == other
+    fn stance(self) -> Stance {
+        match self.form {
+            _ if self.has_disc => Stance::OnDisc,
+            Form::Row | Form::Side => Stance::BesideText,
+            Form::Tall | Form::Token => Stance::AboveText,
+        }
     }
 
     /// Returns the most lines that one row's chips may take.
     fn max_chip_lines(self) -> usize {
-        if self.form != Form::Row && self.art >= 42.0 { 4 } else { 2 }
+        if self.form != Form::Row && self.art >= 40.0 { 4 } else { 2 }
     }
 
     /// Returns `true` if most labeled values might have to be shortened to fit on one line.
@@ -449,7 +477,7 @@ impl Style {
         let bare = PropNeeds::default();
         let needs = if has_props { &node.props } else { &bare };
         let screen = self.screen.and_then(|size| needs.measure_screen(size));
-        let mut props = screen.unwrap_or_else(|| needs.measure(self.art, self.wrap));
+        let mut props = screen.unwrap_or_else(|| needs.measure(self.art, self.wrap, self.stance()));
         if matches!(self.form, Form::Row | Form::Side) {
             props.trim();
         }

@@ -42,7 +42,7 @@ use faultline_model::{Card, Figure, FigureKind};
 pub(crate) use self::hosting::HostedNodes;
 use crate::card::draw_chip_box;
 use crate::geometry::Rect;
-use crate::layout::{DockNeeds, Search};
+use crate::layout::{Composer, DockNeeds};
 use crate::mark::{Align, Pen, Shape};
 use crate::requirements::raise;
 use crate::{Casting, Drag, Font, Item, Key, Layout, Node, Requirements, Scene, Tone};
@@ -60,9 +60,10 @@ type Drawn = (Vec<Item>, Option<Box<Layout>>);
 pub(crate) struct Renderer {
     pub describe: fn(Figure, &mut Scene, &Casting, Option<Drag>),
     pub include: fn(&mut Requirements, &Figure, &Scene) -> bool,
-    pub measure: fn(Style, &FigureNeeds, f64) -> (f64, f64, usize),
+    /// Returns the width and the height of a panel of at most the given width, and whether that cramps it.
+    pub measure: fn(Style, &FigureNeeds, f64) -> (f64, f64, bool),
     /// Lays out the whole stage, if the figure has a row beside each of its machines and they fit.
-    pub dock: fn(&Search<'_>, &FigureNeeds) -> Option<Layout>,
+    pub dock: fn(&Composer<'_>, &FigureNeeds) -> Option<Layout>,
     pub draw: fn(&Layout, &Scene) -> Option<Drawn>,
     pub draw_plot: fn(Style, &Figure, &FigureNeeds, Rect, f64) -> Option<Pen>,
 }
@@ -205,13 +206,13 @@ pub(crate) struct Style {
     padding: f64,
 }
 
-/// The styles from best to worst, each with its cost in the layout search.
-pub(crate) const STYLES: [(f64, Style); 5] = [
-    (0.0, Style { text: Font::bold(24.0), tag: Font::bold(18.0), row: 62.0, gap: 10.0, padding: 20.0 }),
-    (2.0, Style { text: Font::bold(18.0), tag: Font::bold(15.0), row: 40.0, gap: 7.0, padding: 12.0 }),
-    (3.2, Style { text: Font::bold(16.0), tag: Font::bold(14.0), row: 33.0, gap: 5.0, padding: 8.0 }),
-    (3.5, Style { text: Font::bold(14.0), tag: Font::regular(14.0), row: 29.0, gap: 5.0, padding: 7.0 }),
-    (4.0, Style { text: Font::bold(14.0), tag: Font::regular(14.0), row: 24.0, gap: 3.0, padding: 5.0 }),
+/// The styles from large to small.
+pub(crate) const STYLES: [Style; 5] = [
+    Style { text: Font::bold(24.0), tag: Font::bold(18.0), row: 62.0, gap: 10.0, padding: 20.0 },
+    Style { text: Font::bold(18.0), tag: Font::bold(15.0), row: 40.0, gap: 7.0, padding: 12.0 },
+    Style { text: Font::bold(16.0), tag: Font::bold(14.0), row: 33.0, gap: 5.0, padding: 8.0 },
+    Style { text: Font::bold(14.0), tag: Font::regular(14.0), row: 29.0, gap: 5.0, padding: 7.0 },
+    Style { text: Font::bold(14.0), tag: Font::regular(14.0), row: 24.0, gap: 3.0, padding: 5.0 },
 ];
 
 /// The style for a graph that has a large stage to itself.
@@ -237,6 +238,16 @@ impl FigureNeeds {
             graph: graph::Needs::default(),
             members: hosting::Needs::default(),
         }
+    }
+
+    /// Returns `true` if the figure has a row beside each of some machines.
+    pub fn is_docked(&self) -> bool {
+        !self.dock.heads.is_empty()
+    }
+
+    /// Returns `true` if the figure makes use of more height than it needs, unlike a strip of cards.
+    pub fn can_stretch(&self) -> bool {
+        !matches!(self.kind, FigureKind::Locks | FigureKind::Letters | FigureKind::Limits)
     }
 
     pub fn hosts_nodes(&self) -> bool {
@@ -344,10 +355,9 @@ impl Style {
         (pen, bounds.inflated(-self.padding))
     }
 
-    /// Returns the number of missing parts to report for a figure that must be as wide as `rows` are high. If `width` is
-    /// less, that's enough for the layout to prefer any other style.
-    fn missing_if_narrower(self, width: f64, rows: f64) -> usize {
-        if width < rows * self.row { 9 } else { 0 }
+    /// Returns `true` if `width` is too little for a figure that must be as wide as `rows` are high.
+    fn is_cramped(self, width: f64, rows: f64) -> bool {
+        width < rows * self.row
     }
 
     fn header(self) -> f64 {

@@ -35,6 +35,8 @@ pub struct Frame {
     pub unexplained: Vec<(Swatch, String)>,
     /// The names of the nodes, figures and handles that the layout had no room for.
     pub omitted: Vec<String>,
+    /// The name of the lesson's template, if the run doesn't fit it and the default has taken its place.
+    pub misfit: Option<&'static str>,
     pub(crate) gauges: Vec<(NodeId, Gauge)>,
     knobs: Vec<(Gesture, Vec<Point>)>,
     crack: Crack,
@@ -113,6 +115,17 @@ pub enum Key {
     Legend,
     /// The elapsed time.
     Elapsed,
+}
+
+impl Key {
+    /// Returns `true` if the item goes wherever its node's card does.
+    pub fn is_part_of_machine(self) -> bool {
+        match self {
+            Key::Node(_) | Key::Screen(_) | Key::Queue(_) | Key::Gauge(..) => true,
+            Key::Handle(gesture) => gesture.node().is_some(),
+            _ => false,
+        }
+    }
 }
 
 impl From<Target> for Key {
@@ -218,6 +231,7 @@ impl Item {
 /// Draws `scene` at the true time `time_us`, which is at or after the scene's event.
 pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     let mut frame = Frame { width: layout.canvas.width, height: layout.canvas.height, ..Frame::default() };
+    frame.misfit = layout.misfit;
     frame.crack = Crack::new(layout, scene);
     frame.draw_background(layout);
     let annotations = annotations::items(layout, scene);
@@ -283,7 +297,7 @@ impl Frame {
             _ => false,
         };
         let drawings = self.items.iter().filter(is_machine).filter_map(Item::drawing);
-        drawings.map(|square| (square.height * MACHINE_SHARE).round()).reduce(f64::min)
+        drawings.map(|square| square.height * MACHINE_SHARE).reduce(f64::min)
     }
 
     /// Returns the node whose proxy is at `point`, if any.
@@ -415,7 +429,7 @@ impl Frame {
         let is_workbench = layout.canvas.density == Density::Workbench;
         let is_faulty = |link: &Link| link.cut.contains(&true) || !link.faults.is_empty();
         let is_drawn = |link: &&Link| {
-            layout.wires.contains_key(&link.ends)
+            layout.wires.contains_key(&link.ends) && !is_idle_client_link(layout, scene, link)
                 || link.tappable
                 || is_faulty(link) && (is_workbench || scene.nodes.len() <= 3)
         };
@@ -635,6 +649,15 @@ impl Frame {
     }
 }
 
+/// Returns `true` for a link between a client and a server of a cluster that doesn't lead and isn't talking to it.
+/// Such wires would cross the whole cluster.
+fn is_idle_client_link(layout: &Layout, scene: &Scene, link: &Link) -> bool {
+    let [a, b] = link.ends;
+    layout.is_in_cluster(a) != layout.is_in_cluster(b)
+        && !link.ends.iter().any(|&id| scene.node(id).is_some_and(|node| node.is_leader))
+        && !scene.messages.iter().any(|it| link.ends.contains(&it.from) && link.ends.contains(&it.to))
+}
+
 /// Returns the line for one direction of a link: its own arc if it has one, or else the line that both share.
 pub(crate) fn drawn_wire(layout: &Layout, from: NodeId, to: NodeId) -> Option<Wire> {
     layout.arc(from, to).filter(|arc| !arc.is_label_detour).or_else(|| layout.link(from, to))
@@ -662,6 +685,7 @@ fn draw_wire(
     let (mut pen, [a, b]) = (Pen::default(), link.ends);
     let handle = buttons::find(scene, &[Gesture::Cut(a, b), Gesture::Reconnect(a, b)]);
     let is_doubled = arcs[0].is_apart_from(&arcs[1]);
+    let is_in_cluster = layout.is_in_cluster(a) && layout.is_in_cluster(b);
     let is_faint =
         layout.wires.len() > 8 || layout.cards.len() > 8 || layout.canvas.density == Density::Workbench;
     for (side, arc) in
@@ -670,6 +694,10 @@ fn draw_wire(
         let mut points: Vec<Point> = arc.points(16).collect();
         points.splice(..0, plug(layout, cards, link.ends[side], arc.at(arc.visible[0])));
         points.extend(plug(layout, cards, link.ends[1 - side], arc.at(arc.visible[1])));
+        if is_in_cluster {
+            // The discs cover the ends.
+            points = Wire { visible: [0.0, 1.0], ..*arc }.points(16).collect();
+        }
         let line = Shape::Polyline(points);
         if link.tappable && handle.is_none() {
             pen.add("wire-halo", line.clone());
@@ -679,6 +707,7 @@ fn draw_wire(
         let class = match () {
             () if is_dead => "wire cut",
             () if is_cut || !link.faults.is_empty() => "wire faulty",
+            () if is_in_cluster => "wire faint",
             () if is_faint => "wire dotted faint",
             () => "wire dotted",
         };

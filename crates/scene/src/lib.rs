@@ -39,7 +39,6 @@ mod names;
 mod package;
 mod padlock;
 mod picture;
-mod placement;
 mod props;
 mod reasons;
 mod remark;
@@ -54,8 +53,8 @@ mod tip;
 mod waiting;
 mod wire;
 
-pub use arrangement::{Arrangement, ArrangementError, NodePosition, Region};
-pub use canvas::{Canvas, Density, WINDOWS, Window, WindowMode};
+pub use arrangement::{Arrangement, ArrangementError, NodeMap, NodePosition, Region};
+pub use canvas::{Canvas, Density, MAIN_WINDOWS, WINDOWS, Window, WindowMode};
 pub use casting::{Casting, Clocks, Part};
 pub use check::{Defect, MIN_TEXT_SIZE, check};
 pub use continuity::{Planner, keeps_formation};

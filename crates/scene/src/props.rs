@@ -3,7 +3,7 @@
 use faultline_model::{Hue, Tokens};
 
 use crate::bubble_slots::BubbleSlots;
-use crate::card::{Gauge, MIN_ART, Reading};
+use crate::card::{COMFORTABLE_ART, Gauge, MIN_ART, Reading};
 use crate::geometry::{Point, Rect, point, rect};
 use crate::handle::MIN_HANDLE_DISTANCE;
 use crate::mark::{Align, Pen, Shape};
@@ -20,6 +20,20 @@ pub(crate) const ROOMY_ART: f64 = 64.0;
 const BUTTON_MARGIN: f64 = MIN_HANDLE_DISTANCE / 2.0 - 2.0;
 /// The distance between speech bubbles, which the tail of the lowest one spans.
 const BUBBLE_GAP: f64 = 9.0;
+
+/// The diameter of a disc, relative to the side of the drawing on it.
+const DISC_SCALE: f64 = 1.24;
+
+/// The way in which a drawing stands on its card.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Stance {
+    #[default]
+    AboveText,
+    /// In as little height as possible: with a small crown, and no captions.
+    BesideText,
+    /// On a disc, whose rim shows the timer.
+    OnDisc,
+}
 
 /// The kinds of round button. Gestures of the same kind take turns in the same place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -116,28 +130,46 @@ impl PropNeeds {
     }
 
     /// Returns the room for a drawing whose side is `art`, and for these props. Bubbles wrap at about `wrap`.
-    pub fn measure(&self, art: f64, wrap: f64) -> Props {
-        let (is_roomy, has_buttons) = (art >= ROOMY_ART, self.buttons.contains(&true));
+    pub fn measure(&self, art: f64, wrap: f64, stance: Stance) -> Props {
+        let has_buttons = self.buttons.contains(&true);
         let radius = (art * 0.17).max(if has_buttons { 15.0 } else { 8.0 }).min(20.0);
-        let mut props =
-            Props { art, radius, buttons: self.buttons, has_crown: self.has_crown, ..Props::default() };
-        props.buttons[Button::Timer as usize] |= self.has_timer;
-        let mut half_width = art * if art < ROOMY_ART { 0.5 } else { 0.58 };
+        let mut props = Props {
+            art,
+            stance,
+            radius,
+            buttons: self.buttons,
+            has_crown: self.has_crown,
+            ..Props::default()
+        };
+        let has_timer_face = self.has_timer && stance != Stance::OnDisc;
+        props.buttons[Button::Timer as usize] |= has_timer_face;
+        let mut half_width = art * if props.is_roomy() { 0.58 } else { 0.5 };
         let (mut body, mut head) = (art, if self.has_crown { props.crown_height() } else { 0.0 });
         props.reach = art * 0.42 + radius * 0.4;
         if has_buttons {
-            props.reach = (art * 0.44 + radius * 0.7).max(32.0);
+            // A button stays clear of the timer on a disc's rim.
+            let inner = match stance {
+                Stance::OnDisc if props.is_roomy() => art * 0.58 + radius,
+                Stance::OnDisc => art * 0.48 + radius,
+                _ => art * 0.44 + radius * 0.7,
+            };
+            props.reach = inner.max(32.0);
             half_width = half_width.max(props.reach + BUTTON_MARGIN);
             let is_stacked = props.buttons.iter().filter(|&&it| it).count() > 2;
             body = body.max(if is_stacked { MIN_HANDLE_DISTANCE } else { 0.0 } + 2.0 * BUTTON_MARGIN);
-            if is_roomy {
+            if props.is_roomy() {
                 head = head.max(CAPTION_HEIGHT);
                 half_width = half_width.max(props.crown_reach() + CAPTION_FONT.width(&self.caption));
             }
-        } else if self.has_timer {
+        } else if has_timer_face {
             half_width = half_width.max(props.reach + radius + 2.0);
         }
-        let foot = if art < MIN_ART { 0.0 } else { art * 0.06 };
+        let mut foot = if art < MIN_ART { 0.0 } else { art * 0.06 };
+        if stance == Stance::OnDisc {
+            let rim = art * (DISC_SCALE - 1.0) / 2.0 + 2.0;
+            let votes = if self.has_crown { props.crown_height() * 0.8 } else { 0.0 };
+            (half_width, head, foot) = (half_width.max(art / 2.0 + rim), head.max(rim + votes), rim);
+        }
         props.machine = point(2.0 * half_width, head + body + foot);
         (props.head, props.body, props.size) = (head, body, props.machine);
         self.add_dial(&mut props);
@@ -159,7 +191,8 @@ impl PropNeeds {
     /// Returns the room for a screen with its user and these props, or `None` if the node has no screen.
     pub fn measure_screen(&self, scale: &ScreenSize) -> Option<Props> {
         let device = Device::measure(scale, self.screen?, &self.requests, self.bubbles.count());
-        let Props { art, radius, head, buttons, has_crown, .. } = self.measure(scale.art, 0.0);
+        let Props { art, radius, head, buttons, has_crown, .. } =
+            self.measure(scale.art, 0.0, Stance::AboveText);
         let half_device = device.size.x / 2.0;
         // Two buttons perch on the top corners. More go at the sides.
         let (reach, rise) = match buttons.iter().filter(|&&it| it).count() {
@@ -194,7 +227,7 @@ impl PropNeeds {
     /// Adds the room for a dial, if there is one, which completes [`Props::stand`].
     fn add_dial(&self, props: &mut Props) {
         let art = props.art;
-        let (is_roomy, has_buttons) = (art >= ROOMY_ART, self.buttons.contains(&true));
+        let (is_roomy, has_buttons) = (props.is_roomy(), self.buttons.contains(&true));
         if !self.dial_label.is_empty() {
             props.dial = art.max(if self.has_knob { 56.0 } else { 34.0 }) * if is_roomy { 1.05 } else { 1.0 };
             // A knob sticks out of the rim, and has to keep its distance from the buttons.
@@ -227,6 +260,7 @@ pub(crate) struct Props {
     pub device: Option<Device>,
     /// The side of the drawing.
     art: f64,
+    stance: Stance,
     /// The size of the drawing with its crown, buttons and shadow.
     machine: Point,
     /// The height for the crown and the captions.
@@ -265,7 +299,7 @@ impl Props {
 
     /// Gives up the room for buttons on a side that has none, so that text can stand next to the drawing.
     pub fn trim(&mut self) {
-        if self.art < ROOMY_ART && self.dial == 0.0 {
+        if !self.is_roomy() && self.dial == 0.0 {
             let count = self.buttons.iter().filter(|&&it| it).count();
             let has_timer = self.buttons[Button::Timer as usize];
             let spare = (self.machine.x - self.art) / 2.0;
@@ -280,8 +314,18 @@ impl Props {
         self.columns > 0
     }
 
+    fn is_roomy(self) -> bool {
+        self.art >= ROOMY_ART && self.stance != Stance::BesideText
+    }
+
+    /// Returns the square around the disc, if the drawing is on one.
+    pub fn disc(self, base: Point) -> Option<Rect> {
+        let diameter = self.art * DISC_SCALE;
+        (self.stance == Stance::OnDisc).then(|| Rect::around(self.art(base).center(), diameter, diameter))
+    }
+
     fn crown_height(self) -> f64 {
-        self.art.max(40.0) * 0.22
+        (self.art * if self.stance == Stance::BesideText { 0.14 } else { 0.22 }).max(8.8)
     }
 
     /// Returns the distance from the middle of the drawing that captions leave to the crown and the votes.
@@ -290,11 +334,11 @@ impl Props {
     }
 
     fn dial_font(self) -> Font {
-        Font::bold(if self.art >= 96.0 { 18.0 } else { 14.0 })
+        Font::bold(if self.art >= 94.0 { 18.0 } else { 14.0 })
     }
 
     pub fn bubble_font(self) -> Font {
-        Font::bold(if self.art >= 96.0 { 19.0 } else { 15.0 })
+        Font::bold(if self.art >= 94.0 { 19.0 } else { 15.0 })
     }
 
     fn bubble_size(self, text: &str) -> Point {
@@ -347,8 +391,7 @@ impl Props {
         }
         let bounds = Rect::around(center, CAPTION_FONT.width(text), CAPTION_HEIGHT).kept_inside(room);
         let is_on_top = center.y < top_center.y + MIN_HANDLE_DISTANCE;
-        (self.art >= ROOMY_ART && is_on_top && room.contains(bounds) && card.contains(bounds))
-            .then_some(bounds)
+        (self.is_roomy() && is_on_top && room.contains(bounds) && card.contains(bounds)).then_some(bounds)
     }
 
     /// Returns the bounds of the dial's face and of its label, if they have room.
@@ -399,14 +442,23 @@ impl Props {
         {
             (renderer.draw_shell)(pen, node, device, art, card);
         } else {
-            draw_ground(pen, node, art);
-            *pen.add("art", Shape::Art(art, node.body, node.face)) = Some(node.hue);
+            match self.disc(base) {
+                Some(disc) => {
+                    pen.rect("disc", disc, disc.width / 2.0);
+                    draw_ring(pen, node, disc);
+                }
+                None => draw_ground(pen, node, art),
+            }
+            *pen.add("art", Shape::Art(filled(art), node.body, node.face)) = Some(node.hue);
         }
         let top = point(art.center().x, art.y);
         match node.tokens {
             _ if self.head == 0.0 => {}
             _ if node.is_leader => draw_crown(pen, top, self.crown_height()),
-            Some(tokens) => self.draw_tokens(pen, top, tokens, node.hue),
+            Some(tokens) => {
+                let top = self.disc(base).map_or(top, |disc| point(top.x, disc.y - 3.0));
+                self.draw_tokens(pen, top, tokens, node.hue);
+            }
             None => {}
         }
         if node.holds_lock {
@@ -419,7 +471,9 @@ impl Props {
         }
         let has = |gesture: Gesture| scene.handles.iter().any(|handle| handle.gesture == gesture);
         let mut gauges = vec![];
-        if let Some((timer, center)) = node.timer.as_ref().zip(self.button(base, Button::Timer)) {
+        if let Some((timer, bounds)) = node.timer.as_ref().zip(self.disc(base)) {
+            gauges.push(Gauge { bounds, reading: Reading::Timer(timer.since, timer.until) });
+        } else if let Some((timer, center)) = node.timer.as_ref().zip(self.button(base, Button::Timer)) {
             // A timer that can be tapped gets its face from its handle.
             if !has(Gesture::TimeOut(node.id)) {
                 controls::draw_timer(pen, "timer-face", center, self.radius);
@@ -452,6 +506,12 @@ impl Props {
             *pen.dot(class, point(x, top.y - self.crown_height() * 0.4), pitch * 0.8) = Some(hue);
         }
     }
+}
+
+/// Returns the bounds in which to draw a machine that has `square` for its room. Drawings have a margin, which a small
+/// one gives up.
+fn filled(square: Rect) -> Rect {
+    square.inflated(if square.width < COMFORTABLE_ART { square.width * 0.045 } else { 0.0 })
 }
 
 /// Draws a crown that rises `height` above `top`, and reaches down to the head below it.

@@ -1,15 +1,17 @@
 //! The speech bubbles in which machines explain their decisions.
 //!
 //! What a machine says depends on the learner's moves, so the layout reserves no room for it. A bubble takes the free ground
-//! beside its speaker, in the fullest wording that fits there. Failing that, it goes further away and names its speaker.
+//! beside its speaker, in the fullest wording that fits there. Failing that, it goes further away and names its speaker,
+//! or at last into the band.
 
 use faultline_model::Reason;
 
+use crate::annotations::band_note;
 use crate::buttons::nearest_free;
 use crate::describe::join;
 use crate::geometry::{Point, Rect, point};
-use crate::mark::{Align, Pen, Shape};
-use crate::{Font, Frame, Item, Key, Layout, Node, Scene};
+use crate::mark::{Align, Pen};
+use crate::{Font, Frame, Item, Key, Layout, Node, Note, Scene};
 
 /// The most bubbles at once. Nobody would read more.
 const MAX_BUBBLES: usize = 5;
@@ -42,11 +44,25 @@ impl Frame {
                 ground.obstacles.push(item.bounds.inflated(2.0));
                 self.obstacles.push(item.bounds);
                 self.items.push(item);
-            } else if is_first {
+            } else if is_first && !self.draw_in_band(layout, scene, node, reason) {
                 self.omitted.push(format!("the reason “{}”", reason.text));
             }
             is_first = false;
         }
+    }
+
+    /// Draws a reason in the band, like a note that has no room. Returns `false` if an outcome or a note is there.
+    fn draw_in_band(&mut self, layout: &Layout, scene: &Scene, node: &Node, reason: &Reason) -> bool {
+        let is_free = scene.notes.is_empty() && scene.banner.as_ref().is_none_or(|banner| !banner.is_final);
+        let Some(band) = layout.regions.band.filter(|_| is_free) else { return false };
+        let item = band_note(&Note { node: node.id, to: None, text: reason.text.clone() }, scene, band);
+        self.items.retain(|item| item.key != Key::Banner);
+        self.items.push(Item {
+            key: Key::Reason(node.id),
+            label: join(": ", &[&node.name, &reason.text]),
+            ..item
+        });
+        true
     }
 }
 
@@ -120,10 +136,7 @@ impl Ground {
     /// Draws only the words before the reason's colon, such as "Yes", right beside the drawing on `card`.
     fn bare_answer(&self, node: &Node, card: &Item, reason: &Reason) -> Option<Item> {
         let (answer, _) = reason.text.split_once(':')?;
-        let speaker = card.marks.iter().find_map(|mark| match mark.shape {
-            Shape::Art(bounds, ..) => Some(bounds.shifted(card.at)),
-            _ => None,
-        })?;
+        let speaker = card.drawing()?;
         let bounds = self.place(answer, speaker, true)?;
         Some(self.draw(node, reason, answer, bounds, tail(bounds, speaker)))
     }

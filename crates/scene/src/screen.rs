@@ -21,9 +21,9 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::device::{Device, LARGE_SIZES, SIZES, ScreenNeeds, ScreenSize};
 pub(crate) use self::inset::Vacancy;
-use crate::layout::{CardSlot, Search};
+use crate::layout::{CardSlot, Composer};
 use crate::mark::Pen;
-use crate::{Arrangement, Casting, Item, Layout, Node, Picture, Rect, Scene};
+use crate::{Casting, Item, Layout, Node, Picture, Rect, Scene};
 
 /// The name of the chunk that draws screens.
 pub const SCREEN_CHUNK: &str = "stage-screens";
@@ -138,7 +138,7 @@ pub(crate) struct Renderer {
     /// Draws a whole screen in the area of a figure that hosts its node, and shrinks the area to make room.
     pub draw_inset: fn(&Node, &mut Rect, Vacancy) -> Option<Item>,
     /// Lays out two users, each with a server of their own.
-    pub two_sites: fn(&Search<'_>, &Arrangement) -> Option<Layout>,
+    pub two_sites: fn(&Composer<'_>) -> Option<Layout>,
 }
 
 chunk! {
@@ -147,8 +147,8 @@ chunk! {
             describe: contents::describe,
             draw_shell: shell::draw,
             draw_app: apps::draw,
-draw_inset: inset::draw,
-            two_sites: |search, arrangement| search.two_sites(arrangement),
+            draw_inset: inset::draw,
+            two_sites: |composer| composer.two_sites(),
         }
     }
 }

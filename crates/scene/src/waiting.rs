@@ -146,14 +146,14 @@ pub(crate) fn area_size(layout: &Layout, areas: &[WaitingArea], ends: [NodeId; 2
     on_link.map(|area| area.room(layout)).reduce(Rect::union).map(|room| point(room.width, room.height))
 }
 
-/// Returns the number of areas, up to two, that have no room on their wire or near it.
+/// Returns the number of areas that have no room on their wire or near it.
 pub(crate) fn unplaced_count(layout: &Layout, areas: &[WaitingArea]) -> usize {
     let obstacles = layout.obstacles();
     let is_unplaced = |area: &&WaitingArea| {
         let is_blocked = layout.wire(area.route[0], area.route[1]).is_some_and(|it| it.labeled.is_none());
         is_blocked && area.placed(layout, &obstacles, MAX_DETOUR / 2.0).is_none()
     };
-    areas.iter().filter(is_unplaced).take(2).count()
+    areas.iter().filter(is_unplaced).count()
 }
 
 /// Finds room for areas in the order in which they were first needed, so that a new one moves no others. Between two
@@ -266,9 +266,11 @@ fn stacks<'s>(layout: &Layout, scene: &'s Scene, obstacles: &mut Vec<Rect>) -> V
         for message in scene.messages.iter().filter(|it| !layout.is_in_figure(it)) {
             let Some(wanted) = WaitingArea::of(message).and_then(|it| it.on_wire(layout)) else { continue };
             let is_usable = |it: &&WaitingArea| {
+                // A message that borrows an area can have a longer label than the area was made for.
+                let room = it.room(layout).union(envelope(layout).bounds(wanted.ems).shifted(it.at));
                 it.route == wanted.route
                     && STOP_PERCENTS.contains(&wanted.percent)
-                    && !obstacles[..fixed].iter().any(|other| other.overlaps(it.room(layout)))
+                    && !obstacles[..fixed].iter().any(|other| other.overlaps(room))
             };
             let usable = layout.waiting_areas.iter().filter(is_usable);
             let reserved = usable.min_by_key(|it| it.percent.abs_diff(wanted.percent)).copied();

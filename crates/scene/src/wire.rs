@@ -63,6 +63,7 @@ impl Wire {
             // Most drawings are narrower than their square, and a wire should touch them.
             let art = match slot.size.props.device {
                 Some(_) => slot.size.props.art(base),
+                None if let Some(disc) = slot.size.props.disc(base) => disc,
                 None => Rect::around(point(slot.place().x, base.y - side / 2.0), side * 0.66, side * 0.9),
             };
             let text = match slot.style.form {
@@ -160,58 +161,54 @@ impl Wire {
         })
     }
 
-    /// Finds the best wire between two cards and returns it with its cost in the layout search.
+    /// Returns the wire between two cards: straight if that is clear and has room for `label`, or else the first arc that
+    /// is. The flag is `true` if the wire has to pass behind an obstacle.
     ///
-    /// `label` is the size of the longest message label, if messages have labels. `obstacles` includes both
-    /// cards.
+    /// `label` is the size of the longest message label, if messages have labels. `obstacles` includes both cards.
     pub fn route(
-        from: Rect,
-        to: Rect,
+        [from, to]: [Rect; 2],
         label: Option<Point>,
         obstacles: &[Rect],
         area: Rect,
-        may_bend: bool,
-    ) -> (Wire, f64) {
+        bending: Bending,
+    ) -> (Wire, bool) {
+        let is_blocked = |wire: &Wire| {
+            let others = || obstacles.iter().filter(|it| **it != from && **it != to);
+            let is_hidden =
+                |at| !area.contains(dot(at)) || others().any(|it| it.overlaps(dot(at).inflated(2.0)));
+            wire.points(SAMPLES / 2).any(is_hidden)
+        };
+        let with_label = |wire: Wire| Wire {
+            labeled: label.and_then(|size| wire.clear_range(centered(size), obstacles, area)),
+            ..wire
+        };
+        let has_room = |wire: &Wire| wire.labeled.is_some() == label.is_some();
+        let straight = with_label(Wire::straight(from, to));
+        let is_direct = !is_blocked(&straight);
+        let may_bend = match bending {
+            Bending::Never => false,
+            Bending::AroundCards => !is_direct,
+            Bending::ForLabels => !is_direct || !has_room(&straight),
+        };
         let normal = from.center().direction(to.center()).normal();
         let thickness = |card: Rect| (normal.x.abs() * card.width + normal.y.abs() * card.height) / 2.0;
         // Prefer arcs above the cards, because queues hang below them.
         let clearance = (thickness(from).max(thickness(to)) + 19.0) * if normal.y > 0.0 { -1.0 } else { 1.0 };
-        let mut best = (Wire::straight(from, to), f64::INFINITY);
-        let mut is_direct = true;
-        for (rise, mut cost) in [(0.0, 0.0), (1.0, 2.6), (-1.0, 2.7), (1.35, 2.8), (-1.35, 2.9)] {
-            if cost >= best.1 || rise != 0.0 && !may_bend {
-                break;
-            }
-            let mut wire = if rise == 0.0 { best.0 } else { Wire::bent(from, to, rise * clearance) };
-            let is_blocked = |at: Point| {
-                !area.contains(dot(at))
-                    || obstacles
-                        .iter()
-                        .any(|it| *it != from && *it != to && it.overlaps(dot(at).inflated(2.0)))
-            };
-            if wire.points(SAMPLES / 2).any(is_blocked) {
-                if rise != 0.0 {
-                    continue;
-                }
-                cost += 7.0;
-                is_direct = false;
-            }
-            wire.is_label_detour = rise != 0.0 && is_direct;
-            // A message that leaves its link looks like a glitch, so smaller cards are the lesser evil.
-            cost += if wire.is_label_detour { 2.0 } else { 0.0 };
-            wire.labeled = label.and_then(|size| wire.clear_range(centered(size), obstacles, area));
-            // Messages need a path long enough to be seen moving.
-            cost += match (label, wire.labeled) {
-                (Some(_), None) => 6.0,
-                (Some(_), Some(range)) => (1.0 - wire.length(range) / 70.0).max(0.0) * 1.5,
-                (None, _) => (1.0 - wire.length(wire.visible) / 130.0).max(0.0) * 3.0,
-            };
-            if cost < best.1 {
-                best = (wire, cost);
-            }
+        let rises = [1.0, -1.0, 1.35, -1.35].into_iter().filter(|_| may_bend);
+        let arcs = rises.map(|rise| Wire::bent(from, to, rise * clearance));
+        match arcs.filter(|arc| !is_blocked(arc)).map(with_label).find(has_room) {
+            Some(arc) => (Wire { is_label_detour: is_direct, ..arc }, false),
+            None => (straight, !is_direct),
         }
-        best
     }
+}
+
+/// The reasons for which a wire may leave the straight line. Each includes the one before.
+#[derive(Clone, Copy)]
+pub(crate) enum Bending {
+    Never,
+    AroundCards,
+    ForLabels,
 }
 
 /// Returns the value that is `fraction` of the way through `range`.
@@ -246,6 +243,7 @@ pub(crate) fn add_arcs(layout: &mut Layout, needs: &Requirements) {
         needs.messages as f64 * large.size(6.0).x * large.size(6.0).y * 7.0 < area.width * area.height;
     let max_doubled = if layout.canvas.is_phone() { MAX_DOUBLED_WIRES / 2 } else { MAX_DOUBLED_WIRES };
     let may_double = layout.wires.len() <= max_doubled && layout.dots.is_none() && layout.dock.is_none();
+    let cluster_size = layout.cards.iter().filter(|slot| slot.style.has_disc).count();
     for (&[a, b], wire) in layout.wires.iter() {
         let (Some(from), Some(to), Some(link)) = (layout.slot(a), layout.slot(b), needs.links.get(&[a, b]))
         else {
@@ -274,7 +272,10 @@ pub(crate) fn add_arcs(layout: &mut Layout, needs: &Requirements) {
             (arc.labeled.is_some() || wire.labeled.is_none()) && !arc.points(SAMPLES / 2).any(is_blocked)
         };
         let is_trunk = layout.trunk == Some([a, b]);
-        let may_double = may_double || is_trunk;
+        let is_in_cluster = from.style.has_disc && to.style.has_disc;
+        // A cluster looks the same however many of its client's wires are in use.
+        let may_double =
+            if cluster_size > 0 { is_in_cluster && cluster_size == 3 } else { may_double || is_trunk };
         let rise = if is_trunk {
             // Envelopes that wait in opposite directions mustn't touch.
             large.size(1.0).y * 0.75
@@ -288,7 +289,9 @@ pub(crate) fn add_arcs(layout: &mut Layout, needs: &Requirements) {
             .filter(|&rise| is_straight && (rise == 0.0 || may_double && length >= 70.0 && rise >= 18.0))
             .map(|rise| [[from, to], [to, from]].map(|ends| fitted(Wire::between(ends, rise))))
             .find(|pair| pair.iter().all(is_clear));
-        let [there, back] = arcs.unwrap_or_else(|| [fitted(*wire), fitted(*wire).reversed()]);
+        let shared =
+            || fitted(if cluster_size > 0 && is_straight { Wire::between([from, to], 0.0) } else { *wire });
+        let [there, back] = arcs.unwrap_or_else(|| [shared(), shared().reversed()]);
         layout.arcs.insert([a, b], there);
         layout.arcs.insert([b, a], back);
     }

@@ -5,11 +5,16 @@ use std::sync::Arc;
 
 use faultline_course::Lesson;
 use faultline_player::rehearsal::{Rehearsal, Still, rehearse, rehearse_quiz};
-use faultline_scene::{Canvas, Frame, Planner, Requirements, WINDOWS, Window, check, frame};
+use faultline_scene::{
+    Arrangement, Canvas, Frame, MAIN_WINDOWS, Planner, Requirements, Window, check, frame,
+};
 use serde::{Serialize, Serializer};
 
 /// The maximum number of stills that a [`DefectGroup`] names when it's displayed.
 const MAX_LISTED_STILLS: usize = 2;
+/// The most nodes in a scene whose machines have a minimum size.
+const MAX_FULL_SIZE_NODES: usize = 7;
+const INCIDENTS: &str = include_str!("../../../content/incidents.txt");
 
 /// Returns `true` if learners see the step on the lesson's stage. An ordering exercise replaces the stage.
 pub fn is_staged(lesson: &Lesson, step: usize) -> bool {
@@ -18,8 +23,8 @@ pub fn is_staged(lesson: &Lesson, step: usize) -> bool {
 
 /// Returns the canvas on which the page lays out a still.
 pub(crate) fn canvas(still: &Still, window: Window) -> Canvas {
-    let canvas = Canvas::lesson(window, still.has_lower_pane);
-    if still.staging.casting.has_screens() { canvas.fit_for_screens() } else { canvas }
+    let casting = &still.staging.casting;
+    Canvas::lesson(window, still.has_lower_pane).enlarged_for(casting.has_screens(), casting.figure)
 }
 
 /// Draws the stills of one step as the page does for a learner who follows a link to it.
@@ -82,6 +87,70 @@ impl fmt::Display for Part {
     }
 }
 
+/// What the frame check asks of a picture. Each standard includes the one before.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Standard {
+    /// Nothing overlaps or is cut off. The default layout may take the place of one that doesn't fit.
+    Legible,
+    /// The picture fits the template that the lesson names.
+    Composed,
+    /// Its machines have the window's minimum size.
+    FullSize,
+}
+
+impl Standard {
+    /// Returns the standard for a part of a lesson.
+    pub fn of(lesson: &Lesson, part: Part) -> Standard {
+        let is_built_in = lesson.has_house_style()
+            || lesson.slug.ends_with("-playground")
+            || INCIDENTS.lines().any(|slug| slug == lesson.slug);
+        match is_built_in {
+            false => Standard::Legible,
+            true if cramped_scenes()
+                .any(|[_, slug, name]| slug == lesson.slug && name == part.to_string()) =>
+            {
+                Standard::Composed
+            }
+            true => Standard::FullSize,
+        }
+    }
+
+    /// Describes the defects of the frame that shows `still` in `window`.
+    pub fn defects(self, still: &Still, frame: &Frame, window: Window) -> Vec<String> {
+        let mut defects: Vec<String> = check(frame).iter().map(ToString::to_string).collect();
+        if let Some(template) = frame.misfit.filter(|_| self >= Standard::Composed) {
+            defects.insert(
+                0,
+                format!("the cast and the figure don't fit `layout: {template}`; try another, or `auto`"),
+            );
+        }
+        let has_minimum = self == Standard::FullSize
+            && still.staging.arrangement != Arrangement::Auto
+            && still.scene.nodes.len() <= MAX_FULL_SIZE_NODES;
+        let minimum = window.min_machine_height();
+        if let Some(height) = machine_height(still, frame, window).filter(|&it| has_minimum && it < minimum) {
+            defects.push(format!("a machine is {height} px high, and should be at least {minimum}"));
+        }
+        defects
+    }
+}
+
+/// Returns the scenes in `content/cramped.txt`: the lesson that each is listed with, its own slug, and its [`Part`].
+pub fn cramped_scenes() -> impl Iterator<Item = [&'static str; 3]> {
+    let lines = include_str!("../../../content/cramped.txt").lines().filter(|line| !line.starts_with('#'));
+    lines.filter_map(|line| line.split_once(':')).flat_map(|(lesson, scenes)| {
+        let scenes = scenes.split_whitespace().map(move |it| it.split_once('/').unwrap_or((lesson, it)));
+        scenes.map(move |(slug, part)| [lesson, slug, part])
+    })
+}
+
+/// Returns the height of the smallest machine in whole pixels, after the page has scaled the picture to fit.
+pub fn machine_height(still: &Still, frame: &Frame, window: Window) -> Option<f64> {
+    let room = Canvas::lesson(window, still.has_lower_pane);
+    let scale = (room.width / frame.width).min((room.height + room.spare_height) / frame.height);
+    Some((frame.machine_height(&still.scene)? * scale).round())
+}
+
 /// One defect, with every place in a step where it occurs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct DefectGroup {
@@ -108,9 +177,15 @@ impl fmt::Display for DefectGroup {
 }
 
 /// Checks the frames that [`draw`] made from `stills`, and merges their defects into `groups`.
-pub fn collect_defects(groups: &mut Vec<DefectGroup>, stills: &[Still], frames: &[Frame], window: Window) {
+pub fn collect_defects(
+    groups: &mut Vec<DefectGroup>,
+    stills: &[Still],
+    frames: &[Frame],
+    window: Window,
+    standard: Standard,
+) {
     for (still, frame) in stills.iter().zip(frames) {
-        for defect in check(frame).iter().map(ToString::to_string) {
+        for defect in standard.defects(still, frame, window) {
             let index = groups.iter().position(|group| group.defect == defect).unwrap_or_else(|| {
                 groups.push(DefectGroup { defect, windows: vec![], stills: vec![] });
                 groups.len() - 1
@@ -126,11 +201,11 @@ pub fn collect_defects(groups: &mut Vec<DefectGroup>, stills: &[Still], frames: 
     }
 }
 
-/// Returns the defects of one step's stills in the standard windows.
-pub fn defects(stills: &[Still]) -> Vec<DefectGroup> {
+/// Returns the defects of one step's stills in the main windows.
+pub fn defects(stills: &[Still], standard: Standard) -> Vec<DefectGroup> {
     let mut groups = vec![];
-    for window in WINDOWS {
-        collect_defects(&mut groups, stills, &draw(stills, window), window);
+    for window in MAIN_WINDOWS {
+        collect_defects(&mut groups, stills, &draw(stills, window), window, standard);
     }
     groups
 }

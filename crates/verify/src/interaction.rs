@@ -11,6 +11,7 @@ use faultline_player::task::{
 use faultline_scene::{Node, Tone};
 
 use super::consequences::{CONSEQUENCE_SECONDS, silent_faults};
+use super::frames::{Part, Standard};
 use super::impatient_play::play_impatiently;
 use super::random_play::play_randomly;
 use super::staging::check_stills;
@@ -218,5 +219,5 @@ fn check_random_play(lesson: &Arc<Lesson>, index: usize, percent: u32) -> Result
             _ => {}
         }
     }
-    check_stills(&stills)
+    check_stills(&stills, Standard::of(lesson, Part::Step(index)))
 }

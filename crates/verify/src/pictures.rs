@@ -26,7 +26,7 @@ pub struct Picture {
     pub window: Window,
     /// The name of the layout.
     pub layout: &'static str,
-    /// See [`faultline_scene::Frame::machine_height`].
+    /// See [`frames::machine_height`].
     pub machine_height: Option<f64>,
     /// An `<svg>` element without styles.
     pub svg: String,
@@ -85,7 +85,7 @@ fn draw(lesson: &Lesson) -> Result<Vec<Picture>, String> {
                 part,
                 window,
                 layout: stills[index].staging.arrangement.slug(),
-                machine_height: frame.machine_height(&stills[index].scene),
+                machine_height: frames::machine_height(&stills[index], &frame, window),
                 svg: frame.to_svg(),
             });
         }

@@ -12,7 +12,7 @@ use faultline_scene::{
 use crate::random_play::play_randomly;
 use crate::{LessonCheck, Report, frames, step_subject};
 
-const WINDOWS: [Window; 2] = [Window::new(390, 750), Window::new(1440, 900)];
+const WINDOWS: [Window; 2] = [Window::new(390, 750), Window::LAPTOP];
 /// The farthest that anything may shift during a step, in pixels. A pointer on the middle of a button stays on it.
 const MAX_SHIFT: f64 = MIN_HANDLE_DISTANCE / 2.0;
 /// The farthest that a machine may shift to make room for a new step's bubbles and values, as a fraction of the
@@ -21,7 +21,7 @@ const MAX_STEP_SHIFT: f64 = 0.15;
 /// The number of random attempts at a task or a playground, and the most inputs in each.
 const PLAYS: (u32, u64) = (6, 12);
 
-/// Checks every step on a phone and on a desktop.
+/// Checks every step on a phone and on a laptop.
 pub(super) fn check_places(lesson: &Arc<Lesson>, report: &mut Report) {
     let mut stages = WINDOWS.map(Stage::new);
     for (index, step) in lesson.steps.iter().enumerate().filter(|it| frames::is_staged(lesson, it.0)) {

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use faultline_course::{Casting, Lesson, Step, casting_of};
 use faultline_player::rehearsal::{Path, Rehearsal, RehearsedRun, Still, rehearse_quiz};
-use faultline_scene::{Tone, WINDOWS};
+use faultline_scene::{MAIN_WINDOWS, Tone};
 
 use super::{LessonCheck, Report, step_subject};
-use crate::frames;
+use crate::frames::{self, Part, Standard};
 
 /// The maximum screen time from a learner's choice to its outcome.
 const MAX_WAIT_MS: f64 = 8_000.0;
@@ -22,7 +22,7 @@ pub(super) fn check_frames(lesson: &Lesson, index: usize, rehearsal: &Rehearsal,
         report.record(
             LessonCheck::FramesAreLegible,
             &step_subject(lesson, index),
-            check_stills(&rehearsal.stills),
+            check_stills(&rehearsal.stills, Standard::of(lesson, Part::Step(index))),
         );
     }
 }
@@ -61,10 +61,11 @@ fn shown_names(casting: Casting) -> BTreeSet<(String, String)> {
 /// Checks the frames of a quiz question's picture and run, and the run's length. Returns the run's stills.
 pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Report) -> Vec<Still> {
     let subject = format!("quiz question {}", question + 1);
+    let standard = Standard::of(lesson, Part::Quiz(question));
     if let Some(staged) = lesson.with_quiz_picture(question) {
         let rehearsal =
             faultline_player::rehearsal::rehearse(&staged.into(), 0).map_err(|error| error.to_string());
-        let result = rehearsal.and_then(|rehearsal| check_stills(&rehearsal.stills));
+        let result = rehearsal.and_then(|rehearsal| check_stills(&rehearsal.stills, standard));
         report.record(LessonCheck::FramesAreLegible, &format!("{subject}, picture"), result);
     }
     let rehearsal = match rehearse_quiz(lesson, question) {
@@ -75,7 +76,7 @@ pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Repo
             return vec![];
         }
     };
-    report.record(LessonCheck::FramesAreLegible, &subject, check_stills(&rehearsal.stills));
+    report.record(LessonCheck::FramesAreLegible, &subject, check_stills(&rehearsal.stills, standard));
     let duration_ms: f64 = rehearsal.runs.iter().map(|run| run.duration_ms).sum();
     let summary = format!("the run takes {:.1} s", duration_ms / 1_000.0);
     let result = if duration_ms <= MAX_QUIZ_RUN_MS { Ok(summary) } else { Err(summary + "; shorten it") };
@@ -98,14 +99,14 @@ fn check_opening(stills: &[Still]) -> Result<String, String> {
     }
 }
 
-pub(super) fn check_stills(stills: &[Still]) -> Result<String, String> {
-    let groups = frames::defects(stills);
+pub(super) fn check_stills(stills: &[Still], standard: Standard) -> Result<String, String> {
+    let groups = frames::defects(stills, standard);
     let mut listed: Vec<String> = groups.iter().take(MAX_LISTED_DEFECTS).map(ToString::to_string).collect();
     if groups.len() > listed.len() {
         listed.push(format!("`faultline frames` lists {} more", groups.len() - listed.len()));
     }
     if groups.is_empty() {
-        Ok(format!("{} frames", stills.len() * WINDOWS.len()))
+        Ok(format!("{} frames", stills.len() * MAIN_WINDOWS.len()))
     } else {
         Err(listed.join("; "))
     }

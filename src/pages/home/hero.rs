@@ -6,8 +6,8 @@ use faultline_catalog::{self as catalog, ScenarioError};
 use faultline_course::{ClientRequest, Labels, Rules};
 use faultline_model::{Body, Duration, Hue, NodeId, SystemVerdict, Time};
 use faultline_scene::{
-    Arrangement, Banner, Casting, Clocks, NodePosition, Overlay, Part, Requirements, ScreenSpec, Staging,
-    Tone, describe, fetch_screens,
+    Arrangement, Banner, Casting, Clocks, Overlay, Part, Requirements, ScreenSpec, Staging, Tone, describe,
+    fetch_screens,
 };
 use faultline_sim::{Action, Scenario, Timeline, system_verdict};
 
@@ -27,8 +27,6 @@ const CLIENT: NodeId = NodeId(3);
 /// The items that Ana adds, in turn. The first is already saved when the demo opens.
 const GROCERIES: [&str; 6] =
     [msg!("milk"), msg!("eggs"), msg!("jam"), msg!("tea"), msg!("rice"), msg!("bread")];
-/// The nodes' positions, in thousandths of the stage.
-const PLACES: [(&str, u16, u16); 4] = [("S1", 600, 0), ("S2", 1000, 500), ("S3", 600, 1000), ("C1", 0, 500)];
 /// Enough events to save an item.
 const WRITE_EVENTS: usize = 20;
 /// Enough events for the other servers to elect a new leader, and to save another item.
@@ -137,13 +135,7 @@ fn staging(play: FreePlay) -> Result<Staging, ScenarioError> {
             timeline.step();
         }
     }
-    let places = PLACES.map(|(node, x, y)| NodePosition { node: node.to_owned(), x, y });
-    Ok(Staging {
-        casting,
-        arrangement: Arrangement::Free(places.to_vec()),
-        requirements,
-        ..Staging::default()
-    })
+    Ok(Staging { casting, arrangement: Arrangement::Cluster, requirements, ..Staging::default() })
 }
 
 /// Renders the demo, with a placeholder while its protocol loads.

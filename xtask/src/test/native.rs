@@ -29,9 +29,10 @@ const SEEDS_VAR: &str = "FAULTLINE_SEEDS";
 const MAX_ARGUMENT_BYTES: usize = if cfg!(windows) { 30_000 } else { 500_000 };
 
 /// The text in the name of an ignored test that selects the step that runs it.
-const MARKERS: [&str; 6] = [CORPUS, PLAYS, PARS, SEARCHES, EXPERIMENTS, GENERATED];
+const MARKERS: [&str; 7] = [CORPUS, PLAYS, FRAMES, PARS, SEARCHES, EXPERIMENTS, GENERATED];
 const CORPUS: &str = "corpus_";
 pub const PLAYS: &str = "full_plays";
+pub const FRAMES: &str = "full_frames";
 pub const PARS: &str = "full_pars";
 pub const SEARCHES: &str = "full_searches";
 pub const EXPERIMENTS: &str = "full_experiments";

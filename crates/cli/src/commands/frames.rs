@@ -7,8 +7,8 @@ use std::sync::Arc;
 use faultline_course::{Lesson, content, plain_text};
 use faultline_model::text::escape;
 use faultline_player::rehearsal::Still;
-use faultline_scene::{Frame, Planner, WINDOWS, Window, WindowMode};
-use faultline_verify::frames::{self, DefectGroup, Part};
+use faultline_scene::{Frame, MAIN_WINDOWS, Planner, WINDOWS, Window, WindowMode};
+use faultline_verify::frames::{self, DefectGroup, Part, Standard};
 use miette::{IntoDiagnostic, Result, miette};
 use serde::Serialize;
 
@@ -27,10 +27,13 @@ const WINDOW_EXTENTS: std::ops::RangeInclusive<u32> = 240..=8_000;
 pub struct Args {
     /// The lesson's slug or file.
     lesson: String,
-    /// The size of the browser window. Add `-present` for presentation mode. Can be repeated (default: 390x664,
-    /// 1024x768, 1440x900, 1024x768-present and 1920x1080-present).
+    /// The size of the browser window. Add `-embed` for an embedded lesson, or `-present` for presentation mode. Can be
+    /// repeated (default: 390x664, 1366x650 and 700x560-embed).
     #[arg(long, value_name = "WxH", value_parser = parse_window)]
     size: Vec<Window>,
+    /// Use every size that a release is checked in, including monitors, tablets and projectors.
+    #[arg(long, conflicts_with = "size")]
+    all_sizes: bool,
     /// The directory for the SVG files and one contact sheet per size. Without it, frames are only checked.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
@@ -83,7 +86,11 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
 
 impl Args {
     fn windows(&self) -> &[Window] {
-        if self.size.is_empty() { &WINDOWS } else { &self.size }
+        match self.size[..] {
+            [] if self.all_sizes => &WINDOWS,
+            [] => &MAIN_WINDOWS,
+            _ => &self.size,
+        }
     }
 }
 
@@ -130,6 +137,7 @@ fn draw_lesson(lesson: Lesson, args: &Args) -> Result<Vec<StepReport>> {
     let mut reports = vec![];
     for part in parts {
         let stills = part.stills(&lesson).map_err(|error| miette!(error))?;
+        let standard = Standard::of(&lesson, part);
         let (part, step, title) = match part {
             Part::Step(index) => ("step", index + 1, lesson.steps[index].title.clone()),
             Part::Quiz(_) if stills.is_empty() => continue,
@@ -138,13 +146,13 @@ fn draw_lesson(lesson: Lesson, args: &Args) -> Result<Vec<StepReport>> {
         let mut defects = vec![];
         for (&window, (sheet, planner)) in args.windows().iter().zip(&mut sheets) {
             let drawn = frames::draw_after(&stills, window, planner);
-            frames::collect_defects(&mut defects, &stills, &drawn, window);
+            frames::collect_defects(&mut defects, &stills, &drawn, window, standard);
             let Some(dir) = &args.out else { continue };
             let _ = writeln!(sheet, "<h2>{part} {step}: {}</h2>", escape(&title));
             for (still, frame) in stills.iter().zip(&drawn) {
                 let name = format!("{part}-{step}-{}-{window}.svg", still.name);
                 write_file(dir, &name, frame.to_document(STYLE).as_bytes())?;
-                sheet.push_str(&figure(still, frame));
+                sheet.push_str(&figure(still, frame, &standard.defects(still, frame, window)));
             }
         }
         reports.push(StepReport {
@@ -164,10 +172,10 @@ fn draw_lesson(lesson: Lesson, args: &Args) -> Result<Vec<StepReport>> {
 }
 
 /// Returns a frame's entry in the contact sheet, with its name and its defects.
-fn figure(still: &Still, frame: &Frame) -> String {
+fn figure(still: &Still, frame: &Frame, defects: &[String]) -> String {
     let mut caption = format!("<b>{}</b> after {:.1} s", escape(&still.name), still.elapsed_ms / 1_000.0);
-    for defect in faultline_scene::check(frame).iter().take(MAX_LISTED_DEFECTS) {
-        let _ = write!(caption, "<p>{}</p>", escape(&defect.to_string()));
+    for defect in defects.iter().take(MAX_LISTED_DEFECTS) {
+        let _ = write!(caption, "<p>{}</p>", escape(defect));
     }
     contact_sheet::figure(&frame.to_svg(), &caption)
 }

@@ -21,7 +21,7 @@ const REQUIRED_KEYS: [(&str, &str); 10] = [
     ("objectives", "[Explain a quorum]"),
     ("protocol", "raft"),
     ("seed", "1"),
-    ("layout", "ring"),
+    ("layout", "auto"),
     ("palette", "[crash, drop]"),
 ];
 

@@ -108,7 +108,7 @@ impl Lesson {
     fn with_quiz_stage(&self, question: &Question, stage: Stage, index: usize) -> Option<Lesson> {
         let mut lesson = self.clone();
         if stage.settings.protocol.as_ref().is_some_and(|protocol| *protocol != self.protocol) {
-            (lesson.layout, lesson.casting) = (Arrangement::Ring, Casting::default());
+            (lesson.layout, lesson.casting) = (Arrangement::Auto, Casting::default());
             lesson.labels = Labels::default();
         }
         let step = lesson.steps.get_mut(index)?;

@@ -5,7 +5,7 @@ use std::sync::{Arc, LazyLock};
 use faultline_course::moves::{OpenMove, only_partition};
 use faultline_course::{Lesson, RepairOutcome, compile, plain_text};
 use faultline_model::{NodeId, Reason};
-use faultline_scene::{Canvas, Gesture, Key, Target, WINDOWS};
+use faultline_scene::{Canvas, Gesture, Key, Target, Window};
 
 use super::remote::{COURSE, find};
 use crate::activity::playground::{FORGOTTEN_EVENTS, REWIND_EVENTS};
@@ -189,7 +189,7 @@ fn hints_lead_to_the_goal_from_wherever_the_learner_is() {
 fn a_request_named_after_a_vertex_is_drawn_in_the_graph() {
     let driver = Driver::new(find("availability"), 2).unwrap();
     let (staging, scene) = driver.player.staged_scene(&driver.timeline);
-    let frame = staging.still(&scene, Canvas::lesson(WINDOWS[2], false));
+    let frame = staging.still(&scene, Canvas::lesson(Window::MONITOR, false));
     let bounds = |key| frame.items.iter().find(|item| item.key == key).unwrap().bounds;
     assert_eq!(scene.handles.len(), 3);
     assert!(scene.handles.iter().all(|it| bounds(Key::Figure).contains(bounds(Key::Handle(it.gesture)))));

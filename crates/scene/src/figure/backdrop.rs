@@ -9,7 +9,7 @@ use crate::{Casting, Drag, Layout, Scene};
 pub(super) static RENDERER: Renderer = Renderer {
     describe,
     include: |needs, _, _| raise(&mut needs.card_margin, sets::MARGIN),
-    measure: |_, _, max_width| (max_width, 0.0, 0),
+    measure: |_, _, max_width| (max_width, 0.0, false),
     dock: |_, _| None,
     draw,
     draw_plot: |_, _, _, _, _| None,

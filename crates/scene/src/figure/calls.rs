@@ -15,14 +15,13 @@ pub(super) static RENDERER: Renderer = Renderer {
     draw_plot: |_, _, _, _, _| None,
 };
 
-fn measure(style: Style, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+fn measure(style: Style, needs: &FigureNeeds, max_width: f64) -> (f64, f64, bool) {
     let height = match needs.kind {
         FigureKind::Breaker => style.breaker_height(),
         _ => style.call_tree_height(),
     };
     let [narrowest, widest] = [10.0 * style.row, 14.0 * style.row.max(28.0)];
-    // As with a graph, no column can be left out, so a cramped style counts as missing many.
-    (max_width.min(widest), height, usize::from(max_width < narrowest) * 9)
+    (max_width.min(widest), height, max_width < narrowest)
 }
 
 fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {

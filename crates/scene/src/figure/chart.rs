@@ -39,7 +39,7 @@ fn include(needs: &mut Requirements, figure: &Figure, _: &Scene) -> bool {
     })
 }
 
-fn measure(style: Style, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+fn measure(style: Style, needs: &FigureNeeds, max_width: f64) -> (f64, f64, bool) {
     let height = match needs.kind {
         FigureKind::Suspicion => style.suspicion_height(needs),
         FigureKind::Pulses => style.pulses_height(needs),
@@ -47,7 +47,7 @@ fn measure(style: Style, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usiz
         _ => 5.0 * CAPTION_HEIGHT + 3.5 * style.row,
     };
     let is_cramped = max_width < 25.0 * style.padding;
-    (max_width.min(MAX_WIDTH), height + 2.0 * style.padding, usize::from(is_cramped))
+    (max_width.min(MAX_WIDTH), height + 2.0 * style.padding, is_cramped)
 }
 
 fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {

@@ -140,7 +140,7 @@ impl Style {
         f64::from(u8::from(needs.title > 0.0) + u8::from(needs.graph.has_headings)) * self.header()
     }
 
-    fn measure_graph(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+    fn measure_graph(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, bool) {
         let (graph, frame) = (&needs.graph, 2.0 * self.padding);
         let columns: f64 = graph.columns.iter().map(|&column| self.column_width(column)).sum();
         let corridors = graph.columns.len().saturating_sub(1) as f64;
@@ -150,7 +150,7 @@ impl Style {
         let width = width_with(CORRIDOR.1).max(frame + key.max(needs.title * HEADING.size)).min(max_width);
         let rows = f64::from(graph.last_half_row) / 2.0 * self.row_pitch(graph) + self.tallest(graph);
         let height = frame + self.graph_header(needs) + rows + self.gap + needs.key_height(width - frame);
-        (width, height, usize::from(width_with(CORRIDOR.0 + self.gap - 3.0) > max_width) * 9)
+        (width, height, width_with(CORRIDOR.0 + self.gap - 3.0) > max_width)
     }
 
     /// Draws everything but the vertices. Returns the text alternative, and the bounds of each vertex.

@@ -16,7 +16,7 @@ use crate::{Casting, Drag, Face, Item, Key, Layout, Node, Requirements, Scene};
 pub(super) static RENDERER: Renderer = Renderer {
     describe,
     include,
-    measure: |_, _, max_width| (max_width, 0.0, 0),
+    measure: |_, _, max_width| (max_width, 0.0, false),
     dock: |_, _| None,
     draw,
     draw_plot: |_, _, _, _, _| None,

@@ -38,7 +38,7 @@ pub(super) static RENDERER: Renderer = Renderer {
     },
     measure: |style, needs, width| {
         let extra = needs.rows.saturating_sub(MAIN_ROWS) as f64 * THIN_ROW * style.tag.size;
-        (width, (4.2 * style.row).max(MIN_HEIGHT + extra), style.missing_if_narrower(width, 7.0))
+        (width, (4.2 * style.row).max(MIN_HEIGHT + extra), style.is_cramped(width, 7.0))
     },
     dock: |_, _| None,
     draw,

@@ -183,14 +183,14 @@ impl Style {
         self.drawing_width(needs) + (needs.row_label * self.tag.size).max(status) + self.gap + 4.0
     }
 
-    fn measure_lanes(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+    fn measure_lanes(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, bool) {
         let (width, frame) = (max_width.min(MAX_WIDTH), 2.0 * self.padding);
         let captions = u8::from(needs.lanes.has_ticks) + u8::from(needs.lanes.has_markers);
         let lanes = needs.rows as f64 * self.row.max(27.0) + needs.lanes.total_pin_height();
         let height = frame + lanes + f64::from(captions) * CAPTION_HEIGHT + needs.key_height(width - frame);
         let is_cramped =
             self.shows_status() && self.padding + self.head_width(needs) > width * MAX_HEAD_SHARE;
-        (width, height + needs.knobs_height(), usize::from(is_cramped))
+        (width, height + needs.knobs_height(), is_cramped)
     }
 
     fn grid(self, needs: &FigureNeeds, mut plot: Rect) -> Grid {

@@ -21,7 +21,7 @@ const HEIGHT: f64 = 8.2;
 pub(super) static RENDERER: Renderer = Renderer {
     describe: |figure, scene, _, _| scene.figure = Some(figure),
     include: FigureNeeds::include_fixed,
-    measure: |style, _, width| (width, HEIGHT * font_size(style, width), 0),
+    measure: |style, _, width| (width, HEIGHT * font_size(style, width), false),
     dock: |_, _| None,
     draw,
     draw_plot: |_, _, _, _, _| None,

@@ -16,7 +16,7 @@ pub(super) static RENDERER: Renderer = Renderer {
     include: FigureNeeds::include_fixed,
     measure: |style, _, width| {
         let height = 2.0 * (style.padding + style.header()) + 2.4 * style.row;
-        (width.min(20.0 * style.row), height, style.missing_if_narrower(width, 11.0))
+        (width.min(20.0 * style.row), height, style.is_cramped(width, 11.0))
     },
     dock: |_, _| None,
     draw,

@@ -24,7 +24,7 @@ const MAX_LINES: usize = 2;
 pub(super) static RENDERER: Renderer = Renderer {
     describe,
     include: FigureNeeds::include_fixed,
-    measure: |style, _, width| (width, Metrics::new(style, width).height, 0),
+    measure: |style, _, width| (width, Metrics::new(style, width).height, false),
     dock: |_, _| None,
     draw,
     draw_plot: draw_leases,
@@ -75,7 +75,11 @@ struct Panel {
 impl Metrics {
     fn new(style: Style, width: f64) -> Metrics {
         let em = style.text.size.min(width / 40.0).clamp(MIN_TEXT_SIZE, 20.0).floor();
-        let (padding, line, height) = if em > MIN_TEXT_SIZE { (0.6, 1.7, 11.0) } else { (0.3, 1.45, 7.6) };
+        let (padding, line, height) = match em {
+            18.0.. => (0.6, 1.7, 11.0),
+            15.0.. => (0.45, 1.55, 9.2),
+            _ => (0.3, 1.45, 7.6),
+        };
         Metrics { em, font: Font::bold(em), padding: padding * em, line: line * em, height: height * em }
     }
 

@@ -41,8 +41,8 @@ pub(super) static RENDERER: Renderer = Renderer {
         FigureNeeds::grow(needs, figure, |needs| needs.include_logs(logs, scene))
     },
     // Logs are docked, and never on a panel.
-    measure: |_, _, width| (width, f64::INFINITY, 0),
-    dock: |search, needs| search.docked(needs),
+    measure: |_, _, width| (width, f64::INFINITY, false),
+    dock: |composer, needs| composer.docked(needs),
     draw,
     draw_plot: |_, _, _, _, _| None,
 };

@@ -14,7 +14,7 @@ pub(super) static RENDERER: Renderer = Renderer {
     describe: |figure, scene, _, _| scene.figure = Some(figure),
     include: FigureNeeds::include_fixed,
     measure: |style, _, max_width| {
-        (max_width.min(MAX_WIDTH), style.row * 2.4, style.missing_if_narrower(max_width, 12.0))
+        (max_width.min(MAX_WIDTH), style.row * 2.4, style.is_cramped(max_width, 12.0))
     },
     dock: |_, _| None,
     draw,

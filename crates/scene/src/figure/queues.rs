@@ -31,8 +31,8 @@ pub(super) static RENDERER: Renderer = Renderer {
         FigureNeeds::grow(needs, figure, |needs| needs.include_queues(queues))
     },
     // Queues are docked, and never on a panel.
-    measure: |_, _, width| (width, f64::INFINITY, 0),
-    dock: |search, needs| search.docked_queues(needs),
+    measure: |_, _, width| (width, f64::INFINITY, false),
+    dock: |composer, needs| composer.docked_queues(needs),
     draw,
     draw_plot: |_, _, _, _, _| None,
 };

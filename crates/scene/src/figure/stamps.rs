@@ -25,10 +25,10 @@ pub(super) static RENDERER: Renderer = Renderer {
     draw_plot: |_, _, _, _, _| None,
 };
 
-fn measure(style: Style, _: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+fn measure(style: Style, _: &FigureNeeds, max_width: f64) -> (f64, f64, bool) {
     let name = if max_width < NARROW_WIDTH { CAPTION_HEIGHT } else { 0.0 };
     let height = 2.0 * (style.padding + name + label_height(style) + dot_size(style)) + style.row * 0.9;
-    (max_width.min(MAX_WIDTH), height, style.missing_if_narrower(max_width, 7.0))
+    (max_width.min(MAX_WIDTH), height, style.is_cramped(max_width, 7.0))
 }
 
 fn label_height(style: Style) -> f64 {

@@ -53,8 +53,8 @@ pub(super) static RENDERER: Renderer = Renderer {
         })
     },
     // A tally is docked, and never on a panel.
-    measure: |_, _, width| (width, f64::INFINITY, 0),
-    dock: |search, needs| search.docked_sheet(needs),
+    measure: |_, _, width| (width, f64::INFINITY, false),
+    dock: |composer, needs| composer.docked_sheet(needs),
     draw,
     draw_plot: |_, _, _, _, _| None,
 };

@@ -20,7 +20,7 @@ pub(super) static RENDERER: Renderer = Renderer {
     include: FigureNeeds::include_fixed,
     measure: |style, _, max_width| {
         let height = 2.0 * style.padding + style.header() + MAX_ROWS as f64 * style.text.size * 1.7;
-        (max_width.min(MAX_WIDTH), height, style.missing_if_narrower(max_width, 7.0))
+        (max_width.min(MAX_WIDTH), height, style.is_cramped(max_width, 7.0))
     },
     dock: |_, _| None,
     draw,

@@ -16,13 +16,13 @@ mod sheet;
 
 use faultline_model::NodeId;
 
-use super::{CardSlot, Layout, Search};
+use super::{CardSlot, Composer, Layout};
 use crate::card::{self, Detail, Form, Size};
 use crate::geometry::{Point, Rect, point, rect};
 use crate::props::{Button, PropNeeds};
 use crate::requirements::NodeNeeds;
 use crate::wire::Wire;
-use crate::{Density, Font, annotations, figure};
+use crate::{Arrangement, Density, Font, annotations, figure};
 
 /// The side of the largest drawing at the head of a row.
 const MAX_ART: f64 = 120.0;
@@ -114,7 +114,7 @@ impl Dock {
     }
 }
 
-impl Search<'_> {
+impl Composer<'_> {
     /// Lays out a docked figure and the cards. Returns `None` if they don't fit.
     pub(crate) fn docked(&self, figure: &figure::FigureNeeds) -> Option<Layout> {
         let (nodes, is_phone) = (&self.needs.nodes, self.canvas.is_phone());
@@ -125,7 +125,7 @@ impl Search<'_> {
         });
         let has_clients = others.iter().any(|&index| nodes[index].is_client);
         let (mut beside, below): (Vec<usize>, Vec<usize>) =
-            others.into_iter().partition(|&index| nodes[index].is_client || !has_clients || self.has_hub);
+            others.into_iter().partition(|&index| nodes[index].is_client || !has_clients || self.has_hub());
         faultline_model::sort_by_key(&mut beside, |&index| (!nodes[index].is_client, index));
 
         let (mut area, mut cards) = (self.regions.area, Vec::<CardSlot>::new());
@@ -167,7 +167,7 @@ impl Search<'_> {
     ) -> Layout {
         faultline_model::sort_by(&mut cards, |a, b| a.id.cmp(&b.id));
 
-        let figure = Some((dock.header.union(dock.footer), figure::STYLES[0].1, figure.clone()));
+        let figure = Some((dock.header.union(dock.footer), figure::STYLES[0], figure.clone()));
         let mut layout = Layout { cards, figure, ..self.empty_layout() };
         for (ends, _) in &self.links {
             if let [Some(from), Some(to)] = ends.map(|id| layout.slot(id)) {
@@ -176,9 +176,7 @@ impl Search<'_> {
             }
         }
         layout.dock = Some(dock);
-        if !self.canvas.is_phone() {
-            annotations::reserve_note_slots(&mut layout, self.needs);
-        }
+        annotations::reserve_note_slots(&mut layout, self.needs);
         layout
     }
 
@@ -187,8 +185,9 @@ impl Search<'_> {
         let pitch = column.height / nodes.len() as f64;
         let place = |&index: &usize| {
             // A hub is no larger than the heads, and keeps its place when it gains a button or a value.
-            let is_hub = self.has_hub && !self.needs.nodes[index].is_client;
-            let modest = |style: card::Style| (!is_hub || style.art <= self.max_art()).then_some(style);
+            let is_hub = self.has_hub() && !self.needs.nodes[index].is_client;
+            let max_art = self.max_art() * if is_hub { 1.0 } else { 1.3 };
+            let modest = |style: card::Style| (style.art <= max_art).then_some(style);
             let (style, sizes) = self.best_style(&[index], point(column.width, pitch - 4.0), &modest)?;
             let share = column.take_top(pitch);
             let mut bounds = Rect::around(share.center(), sizes[0].width, sizes[0].height);
@@ -197,7 +196,7 @@ impl Search<'_> {
                 let depth = if nodes.len() == 1 && self.canvas.is_phone() { 0.85 } else { 0.44 };
                 bounds.y += share.y + pitch * depth - style.place(sizes[0], bounds).y;
                 bounds = bounds.kept_inside(share);
-            } else if nodes.len() == 1 && self.canvas.is_phone() && self.has_hub {
+            } else if nodes.len() == 1 && self.canvas.is_phone() && self.has_hub() {
                 // Centered, a screen with values could leave too little room for a message at either end.
                 let needs = &self.needs.nodes[index];
                 if needs.has_screen() && needs.row_count > 0 {
@@ -217,7 +216,10 @@ impl Search<'_> {
             let room = strip.take_left(pitch);
             let adapt = |mut style: card::Style| {
                 style.form = if is_wide { Form::Side } else { Form::Tall };
-                (style.art <= room.height * if is_wide { 0.85 } else { 0.68 }).then_some(style)
+                let max_art = room.height * if is_wide { 0.85 } else { 0.68 };
+                let least =
+                    if self.canvas.is_phone() { self.canvas.least_art() } else { self.canvas.typical_art() };
+                (style.art <= max_art.max(least)).then_some(style)
             };
             // A card may rise above the strip, and further if it is in the corridor.
             let headroom = if is_wide { 20.0 } else { 56.0 };
@@ -239,7 +241,7 @@ impl Search<'_> {
         mut area: Rect,
         floor: f64,
     ) -> Option<(Vec<CardSlot>, Dock)> {
-        let is_roomy = self.canvas.width >= 800.0 && area.height >= 300.0;
+        let is_roomy = self.canvas.is_roomy() && area.height >= 300.0;
         let (scale, max_pitch, max_height) =
             if is_roomy { (ROOMY_SCALE, 196.0, 112.0) } else { (1.0, 150.0, 66.0) };
         let has_screens = nodes.iter().any(|&index| self.needs.nodes[index].has_screen());
@@ -257,16 +259,24 @@ impl Search<'_> {
         column.height = column.height.min(floor - column.y);
         let head_pitch = column.height / nodes.len() as f64;
         // The corridor gives way to the rows.
-        let indent = (self.regions.area.width * 0.18).max(140.0).min(area.width - needs.width - HEAD_REACH);
+        let indent = (self.regions.area.width * 0.18)
+            .max(if is_roomy { 180.0 } else { 140.0 })
+            .min(area.width - needs.width - HEAD_REACH);
         let indent = if has_screens { area.width * 0.25 } else { indent.max(HEAD_REACH) };
         let room = point((area.width - needs.width * 0.75).min(area.width * 0.3 + 90.0), pitch - 2.0);
-        let small = |style: card::Style| (style.art <= self.max_art()).then_some(style);
-        // A name beside its machine would take the room of a slot.
-        let upright = |style| small(style).filter(|it| it.form == Form::Tall && it.detail == Detail::Full);
+        let small = |style: card::Style| {
+            let narrows_corridor = style.form != Form::Tall && self.canvas.is_phone();
+            (style.art <= if narrows_corridor { self.canvas.least_art() } else { self.max_art() })
+                .then_some(style)
+        };
+        // A head stays within its own row, unless that keeps it small on a stage that has room.
+        let enough = if is_roomy { self.canvas.typical_art() } else { self.canvas.least_art() };
+        let upright = |style| {
+            small(style).filter(|it| it.form == Form::Tall && it.detail == Detail::Full && it.art >= enough)
+        };
         let (style, sizes) = self
             .best_style(nodes, room, &upright)
-            .or_else(|| self.best_style(nodes, point(room.x, head_pitch), &upright))
-            .or_else(|| self.best_style(nodes, room, &small))?;
+            .or_else(|| self.best_style(nodes, point(room.x, head_pitch), &small))?;
         let width = sizes.first()?.width;
         let x = area.x + (indent - if style.form == Form::Tall { width / 2.0 } else { 80.0 }).max(0.0);
 
@@ -294,6 +304,10 @@ impl Search<'_> {
         let header = Rect { y: first.y - header, height: header, ..first };
         let footer = Rect { y: last.bottom(), height: footer, ..last };
         Some((cards, Dock { rows, header, footer, is_roomy }))
+    }
+
+    fn has_hub(&self) -> bool {
+        *self.arrangement == Arrangement::Hub
     }
 
     fn max_art(&self) -> f64 {
@@ -340,8 +354,7 @@ impl Search<'_> {
         let styles: Vec<card::Style> = if nodes.iter().all(|&index| self.needs.nodes[index].has_screen()) {
             screens.collect()
         } else {
-            let adapted = card::STYLES.iter().filter_map(|(_, style)| adapt(style.sharing(room.x, 1)));
-            adapted.filter(|style| density == Density::Lesson || style.form != Form::Side).collect()
+            card::styles(self.canvas).iter().filter_map(|style| adapt(style.sharing(room.x, 1))).collect()
         };
         styles.into_iter().find_map(|style| {
             let measure =

@@ -8,30 +8,34 @@
 //! A narrow stage gets the second form, which leaves the servers' messages a corridor, unless the figure needs the
 //! full width. In both, places are fixed shares of the stage, so nothing moves from step to step.
 
-use super::{Layout, Search, WIDE_STAGE};
+use faultline_model::FigureKind;
+
+use super::{Composer, Layout};
 use crate::card::{self, Detail, Form, Size};
 use crate::geometry::{Rect, point, rect};
 use crate::screen::{self, ScreenSize};
 use crate::wire::Wire;
-use crate::{Arrangement, Density, Font, Requirements, annotations, figure};
+use crate::{Font, Requirements, annotations, figure};
 
 /// The room that a button adds to a card, in pixels.
 const BUTTON_ROOM: f64 = 44.0;
+/// The width that a card may take on any wide stage, which holds a value with its timestamp.
+const MIN_CARD_WIDTH: f64 = 140.0;
 
 /// The smallest screen that is as tall without a button as with one.
 static CORNER_SCREEN: ScreenSize =
-    ScreenSize { cost: 0.0, phone: point(84.0, 144.0), font: Font::bold(14.0), art: 44.0 };
+    ScreenSize { phone: point(84.0, 144.0), font: Font::bold(14.0), art: 44.0 };
 
 /// The indices of the nodes in the requirements, with the left one first.
-pub(super) struct Sites {
+struct Sites {
     screens: [usize; 2],
     servers: [usize; 2],
 }
 
 impl Sites {
     /// Returns the sites, if this layout suits the cast.
-    pub fn of(needs: &Requirements, arrangement: &Arrangement) -> Option<Sites> {
-        needs.figure.as_ref().filter(|it| *arrangement == Arrangement::Pair && !it.hosts_nodes())?;
+    fn of(needs: &Requirements) -> Option<Sites> {
+        needs.figure.as_ref().filter(|it| !it.hosts_nodes())?;
         let (screens, servers): (Vec<usize>, Vec<usize>) =
             (0..needs.nodes.len()).partition(|&index| needs.nodes[index].has_screen());
         Some(Sites { screens: screens.try_into().ok()?, servers: servers.try_into().ok()? })
@@ -49,18 +53,20 @@ struct Strips {
     server_share: f64,
 }
 
-impl Search<'_> {
+impl Composer<'_> {
     /// Lays out two sites. Returns `None` if the cast is another, or doesn't fit.
-    pub(crate) fn two_sites(&self, arrangement: &Arrangement) -> Option<Layout> {
-        let sites = Sites::of(self.needs, arrangement).filter(|_| self.canvas.density == Density::Lesson)?;
+    pub(crate) fn two_sites(&self) -> Option<Layout> {
+        let sites = Sites::of(self.needs)?;
         let strips = self.strips()?;
         let screens =
             screen::SIZES.iter().chain([&CORNER_SCREEN]).filter(|it| it.phone.y >= CORNER_SCREEN.phone.y);
-        let servers = card::STYLES
+        let servers = card::styles(self.canvas)
             .into_iter()
-            .map(|(_, style)| style.sharing(strips.servers.width, 3))
+            .map(|style| style.sharing(strips.servers.width, 3))
             .filter(|style| style.form == Form::Tall && style.detail == Detail::Full)
-            .filter(|style| !(self.canvas.is_phone() && self.is_one_row()) || style.art <= CORNER_SCREEN.art);
+            .filter(|style| {
+                !(self.canvas.is_phone() && self.is_one_row()) || style.art <= self.canvas.least_art()
+            });
         let pairs: [(_, _, _, Vec<card::Style>); 2] = [
             (
                 sites.screens,
@@ -83,8 +89,9 @@ impl Search<'_> {
             };
             // Smaller cards are better than messages that have to wait on top of each other.
             let beside_messages = (strip.width - self.corridor_width(&layout, pair)) / 2.0;
-            let width = strip.width * share;
+            let width = (strip.width * share).max(if self.canvas.is_roomy() { MIN_CARD_WIDTH } else { 0.0 });
             let (style, [left, right]) = largest_within(width.min(beside_messages), strip.height)
+                .filter(|(style, _)| pair == sites.screens || style.art >= self.canvas.least_art())
                 .or_else(|| largest_within(width, strip.height))
                 // A screen's second button may reach into the corridor.
                 .or_else(|| {
@@ -107,9 +114,9 @@ impl Search<'_> {
 
         let needs = self.needs.figure.as_ref()?;
         let measure = figure::renderer(needs.kind)?.measure;
-        let (_, style) = figure::STYLES.into_iter().find(|(_, style)| {
-            let (_, height, missing) = measure(*style, needs, strips.figure.width);
-            missing == 0 && height <= strips.figure.height
+        let style = figure::STYLES.into_iter().find(|style| {
+            let (_, height, is_cramped) = measure(*style, needs, strips.figure.width);
+            !is_cramped && height <= strips.figure.height
         })?;
         layout.figure = Some((strips.figure, style, needs.clone()));
         layout.trunk = Some(sites.servers.map(|index| self.needs.nodes[index].id));
@@ -122,9 +129,7 @@ impl Search<'_> {
                 if is_far(0) || is_far(1) { self.far_wire(from, to) } else { Wire::straight(from, to) };
             layout.wires.insert(ends, wire);
         }
-        if !self.canvas.is_phone() {
-            annotations::reserve_note_slots(&mut layout, self.needs);
-        }
+        annotations::reserve_note_slots(&mut layout, self.needs);
         Some(layout)
     }
 
@@ -148,9 +153,14 @@ impl Search<'_> {
         width([a, b]).max(width([b, a]))
     }
 
+    /// Returns `true` if the figure has a row for each site, and so needs the full width.
+    fn has_timeline(&self) -> bool {
+        self.needs.figure.as_ref().is_some_and(|figure| figure.kind == FigureKind::Intervals)
+    }
+
     /// Returns `true` if the servers are between the screens.
     fn is_one_row(&self) -> bool {
-        self.canvas.width >= WIDE_STAGE || self.preferences.needs_full_width
+        self.canvas.is_roomy() || self.has_timeline()
     }
 
     /// Returns `true` if waiting messages take the dials' place above the servers. The figure shows the clocks too.
@@ -165,9 +175,10 @@ impl Search<'_> {
         let middle =
             |strip: Rect, share: f64| Rect::around(strip.center(), strip.width * share, strip.height);
         let (mut area, needs) = (self.regions.area, self.needs.figure.as_ref()?);
+        let share = if self.has_timeline() { 0.42 } else { 0.31 };
         // A knob's track is added above the figure, so that its contents stay in place.
-        let (height, track) = (area.height * self.preferences.figure_share, needs.knobs_height() * 0.6);
-        Some(if self.canvas.width >= WIDE_STAGE {
+        let (height, track) = (area.height * share, needs.knobs_height() * 0.6);
+        Some(if self.canvas.is_roomy() {
             let figure = middle(area.take_bottom(height), 0.86);
             area.take_bottom(16.0);
             area.take_top(area.height * 0.03);
@@ -180,7 +191,7 @@ impl Search<'_> {
             }
         } else if self.is_one_row() {
             let (_, least, _) =
-                (figure::renderer(needs.kind)?.measure)(figure::STYLES.last()?.1, needs, area.width);
+                (figure::renderer(needs.kind)?.measure)(*figure::STYLES.last()?, needs, area.width);
             let figure = area.take_bottom(height.max(least).ceil() + track);
             area.take_bottom(2.0);
             Strips {
@@ -203,7 +214,7 @@ impl Search<'_> {
         let has_knob = pair.iter().any(|&index| self.needs.nodes[index].props.has_knob);
         let [mut left, right] = pair.map(|index| {
             let mut node = self.needs.nodes[index].clone();
-            node.props.stacks_dial = self.canvas.width < WIDE_STAGE && self.is_one_row();
+            node.props.stacks_dial = !self.canvas.is_roomy() && self.is_one_row();
             if self.omits_dials() {
                 node.props.dial_label.clear();
             }

@@ -14,8 +14,6 @@ const MIN_BUTTON_WRAP: f64 = 84.0;
 /// One size of screen. All lengths are in pixels.
 #[derive(Debug, PartialEq)]
 pub(crate) struct ScreenSize {
-    /// The cost in the layout search.
-    pub cost: f64,
     /// The size of a phone, unless its contents need more.
     pub phone: Point,
     pub font: Font,
@@ -23,8 +21,8 @@ pub(crate) struct ScreenSize {
     pub art: f64,
 }
 
-const fn size(cost: f64, width: f64, height: f64, font: f64, art: f64) -> ScreenSize {
-    ScreenSize { cost, phone: point(width, height), font: Font::bold(font), art }
+const fn size(width: f64, height: f64, font: f64, art: f64) -> ScreenSize {
+    ScreenSize { phone: point(width, height), font: Font::bold(font), art }
 }
 
 /// The number of [`SIZES`] at which the user is drawn beside the device.
@@ -32,14 +30,14 @@ pub(crate) const LARGE_SIZES: usize = 3;
 
 /// The sizes from best to worst.
 pub(crate) static SIZES: [ScreenSize; 8] = [
-    size(0.0, 236.0, 420.0, 20.0, 104.0),
-    size(1.2, 204.0, 344.0, 18.0, 90.0),
-    size(2.6, 172.0, 264.0, 16.0, 76.0),
-    size(5.0, 128.0, 232.0, 14.0, 64.0),
-    size(5.5, 110.0, 204.0, 14.0, 64.0),
-    size(7.5, 98.0, 156.0, 14.0, 52.0),
-    size(8.8, 84.0, 124.0, 14.0, 44.0),
-    size(9.0, 84.0, 100.0, 14.0, 44.0),
+    size(236.0, 420.0, 20.0, 104.0),
+    size(204.0, 344.0, 18.0, 90.0),
+    size(172.0, 264.0, 16.0, 76.0),
+    size(128.0, 232.0, 14.0, 64.0),
+    size(110.0, 204.0, 14.0, 64.0),
+    size(98.0, 156.0, 14.0, 52.0),
+    size(84.0, 124.0, 14.0, 44.0),
+    size(84.0, 100.0, 14.0, 44.0),
 ];
 
 /// The least room that an app needs during a run.

@@ -8,6 +8,7 @@ mod logs;
 mod network;
 mod places;
 mod rings;
+mod templates;
 
 use faultline_model::{Body, NodeId, Reason};
 use faultline_scene::{
@@ -460,11 +461,17 @@ fn random_scene() -> impl Strategy<Value = Scene> {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(128))]
 
+    #[test]
+    fn the_default_layout_has_room_for_any_cast(scene in random_scene(), window in prop::sample::select(&WINDOWS[..])) {
+        let frame = Staging::default().still(&scene, Canvas::lesson(window, false));
+        prop_assert_eq!((frame.omitted, frame.misfit), (vec![], None));
+    }
+
     /// When room runs out, text may be shortened, but nothing may ever be covered.
     #[test]
     fn nothing_overlaps_in_any_scene(
         scene in random_scene(),
-        arrangement in prop::sample::select(vec![Arrangement::Ring, Arrangement::Star, Arrangement::Chain, Arrangement::Tiers(vec![])]),
+        arrangement in prop::sample::select(vec![Arrangement::Auto, Arrangement::Cluster, Arrangement::Rows, Arrangement::Ring, Arrangement::Star, Arrangement::Chain, Arrangement::Tiers(vec![])]),
         (width, height) in (300.0..1200.0, 240.0..800.0),
         density in prop::sample::select(vec![Density::Lesson, Density::Workbench]),
     ) {

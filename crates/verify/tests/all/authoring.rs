@@ -69,6 +69,12 @@ fn frame_check_reports_a_label_that_cannot_fit() {
 }
 
 #[test]
+fn frame_check_reports_a_template_that_does_not_fit() {
+    let lesson = edited_example("layout: ring", "layout: rows");
+    assert_fails(&lesson, LessonCheck::FramesAreLegible, "don't fit `layout: rows`");
+}
+
+#[test]
 fn frame_check_reports_a_planted_overlap() {
     let stills = rehearse(&Arc::new(edited_example("", "")), 0).unwrap().stills;
     let window = faultline_scene::Window::new(1440, 900);
@@ -77,7 +83,7 @@ fn frame_check_reports_a_planted_overlap() {
     let (first, second) = (cards.next().unwrap(), cards.next().unwrap());
     (second.at, second.bounds) = (first.at, first.bounds);
     let mut groups = vec![];
-    frames::collect_defects(&mut groups, &stills, &drawn, window);
+    frames::collect_defects(&mut groups, &stills, &drawn, window, frames::Standard::Legible);
     let defects: Vec<String> = groups.iter().map(ToString::to_string).collect();
     assert_eq!(defects, ["the card of S1 overlaps the card of S2 [1440x900: start]"]);
 }

@@ -9,6 +9,7 @@ mod designs;
 mod editor;
 mod incidents;
 mod lessons;
+mod pictures;
 mod puzzles;
 mod rule_card;
 mod sandbox;

@@ -2,7 +2,9 @@
 
 use faultline_course::compile;
 use faultline_player::still_staging;
-use faultline_scene::{Canvas, Frame, Gesture, Handle, Item, Key, Mark, Scene, Staging, WINDOWS, check};
+use faultline_scene::{
+    Canvas, Frame, Gesture, Handle, Item, Key, Mark, Scene, Staging, WINDOWS, Window, check,
+};
 
 const GALLERY: &str = include_str!("../../../../examples/screens.md");
 
@@ -19,7 +21,7 @@ fn app(frame: &Frame) -> &Item {
 #[test]
 fn each_app_shows_its_clients_operations() {
     let text = |(staging, scene): &(Staging, Scene)| {
-        let frame = staging.still(scene, Canvas::lesson(WINDOWS[2], false));
+        let frame = staging.still(scene, Canvas::lesson(Window::MONITOR, false));
         assert_eq!(app(&frame).label, "Ana's screen");
         let texts = app(&frame).marks.iter().filter_map(Mark::text).map(|(text, ..)| text);
         texts.filter(|text| !text.is_empty()).collect::<Vec<_>>().join(" ")

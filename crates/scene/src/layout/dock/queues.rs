@@ -8,35 +8,33 @@
 //! ```
 
 use super::Dock;
-use crate::card::{COMFORTABLE_ART, Detail, Form, Style};
+use crate::card::{COMFORTABLE_ART, Detail, Style};
 use crate::figure::FigureNeeds;
 use crate::geometry::{Rect, point, rect};
-use crate::layout::{CardSlot, Layout, Search};
+use crate::layout::{CardSlot, Composer, Layout};
 use crate::wire::Wire;
 
 /// The largest share of the stage's width that a column of cards may take.
 const MAX_COLUMN_SHARE: f64 = 0.4;
-/// The distance between rows below which the header is left out.
-const MIN_PITCH: f64 = 46.0;
 
-impl Search<'_> {
+impl Composer<'_> {
     /// Lays out queues and the cards. Returns `None` if they don't fit.
     pub(crate) fn docked_queues(&self, figure: &FigureNeeds) -> Option<Layout> {
-        self.queues_below(figure.dock.header, figure).or_else(|| self.queues_below(0.0, figure))
+        // The header only shows a few of the users, so it goes before the machines shrink.
+        let with_header =
+            self.queues_below(figure.dock.header, figure).filter(|it| !it.has_undersized_machine());
+        with_header.or_else(|| self.queues_below(0.0, figure))
     }
 
     fn queues_below(&self, header: f64, figure: &FigureNeeds) -> Option<Layout> {
         let (nodes, needs, mut area) = (&self.needs.nodes, &figure.dock, self.regions.area);
         let (heads, senders): (Vec<usize>, Vec<usize>) =
             (0..nodes.len()).partition(|&index| needs.heads.contains(&nodes[index].id));
-        let is_roomy = self.canvas.width >= 800.0 && area.height >= 400.0;
+        let is_roomy = self.canvas.is_roomy() && area.height >= 500.0;
         let (scale, gap) = if is_roomy { (2.0, 18.0) } else { (1.0, 5.0) };
         let (header, footer) = (area.take_top(header * scale), area.take_bottom(needs.footer * scale));
         area = Rect::around(area.center(), area.width, area.height - gap);
         let pitch = area.height / heads.len() as f64;
-        if pitch < MIN_PITCH && header.height > 0.0 {
-            return None;
-        }
 
         let corridor = area.width * 0.1;
         let mut cards = self.place_column(&heads, &mut area, Rect::take_right)?;
@@ -72,14 +70,9 @@ impl Search<'_> {
     ) -> Option<Vec<CardSlot>> {
         let pitch = area.height / nodes.len() as f64;
         let max_art = (self.canvas.width / 8.0).max(COMFORTABLE_ART);
-        let fit = |is_upright: bool| {
-            let adapt = |style: Style| {
-                let has_form = !is_upright || style.form == Form::Tall;
-                (has_form && style.art <= max_art && style.detail == Detail::Full).then_some(style)
-            };
-            self.best_style(nodes, point(self.regions.area.width * MAX_COLUMN_SHARE, pitch), &adapt)
-        };
-        let (style, sizes) = fit(true).or_else(|| fit(false))?;
+        let modest = |style: Style| (style.art <= max_art && style.detail == Detail::Full).then_some(style);
+        let (style, sizes) =
+            self.best_style(nodes, point(self.regions.area.width * MAX_COLUMN_SHARE, pitch), &modest)?;
         let sizes: Vec<_> =
             nodes.iter().zip(sizes).map(|(&index, size)| self.trimmed(index, style, size)).collect();
         // There is room for a button either way, so that a machine doesn't move when it gets one.

@@ -7,7 +7,7 @@ use super::Dock;
 use crate::card::{Form, Size, Style};
 use crate::figure::FigureNeeds;
 use crate::geometry::{Rect, point, rect};
-use crate::layout::{CardSlot, Layout, Search};
+use crate::layout::{CardSlot, Composer, Layout};
 
 /// The share of the stage's width for the machines that face the heads, and a larger one in case they need it.
 const FACING_SHARES: [f64; 2] = [0.24, 0.33];
@@ -15,18 +15,20 @@ const FACING_SHARES: [f64; 2] = [0.24, 0.33];
 const SCREEN_SHARE: f64 = 0.68;
 /// The most heads that have room on a phone for names below them.
 const MAX_UPRIGHT_HEADS: usize = 4;
+/// The height per head from which more of them have that room too.
+const MIN_UPRIGHT_PITCH: f64 = 78.0;
 /// The distance from the sheet to the middle of a drawing whose name is beside it.
 const CAPTION_REACH: f64 = 58.0;
 /// The sheet's usual width, and a smaller one in case the heads have long labels.
 const WIDTH_FACTORS: [f64; 2] = [1.0, 0.85];
 /// The share of a wide stage that stays free on the right if no machines face the heads.
 const CENTERING_SHARE: f64 = 0.15;
-/// The side of a head's drawing on a phone. With a button, it's about as wide as its name.
-const SMALL_ART: f64 = 42.0;
+/// The height per head below which large type would leave a cell no room for its words.
+const MIN_ROOMY_PITCH: f64 = 128.0;
 /// The part of a small stage's margin that the sheet takes, to stand clear of the heads without narrowing the corridor.
 const OVERHANG: f64 = 2.5;
 
-impl Search<'_> {
+impl Composer<'_> {
     /// Lays out a sheet and the cards. Returns `None` if they don't fit.
     pub(crate) fn docked_sheet(&self, figure: &FigureNeeds) -> Option<Layout> {
         WIDTH_FACTORS.iter().find_map(|&factor| self.sheet_of_width(figure, factor))
@@ -43,8 +45,9 @@ impl Search<'_> {
             self.place_screen_and_client(&others, column).or_else(|| self.place_beside(&others, column))
         })?;
 
-        let is_roomy = self.canvas.width >= 800.0 && area.height >= 400.0;
-        let (share, scale, gap) = if is_roomy { (0.4, 2.2, 12.0) } else { (0.35, 1.0, 1.0 + OVERHANG) };
+        let is_roomy = self.canvas.is_roomy() && area.height >= MIN_ROOMY_PITCH * heads.len() as f64;
+        let (share, scale) = if is_roomy { (0.4, 2.2) } else { (0.35, 1.0) };
+        let gap = if self.canvas.is_roomy() { 12.0 } else { 1.0 + OVERHANG };
         area.width += if is_roomy { 0.0 } else { OVERHANG };
         let width = (area.width * share).max(needs.width) * factor;
         if is_roomy && others.is_empty() {
@@ -72,7 +75,10 @@ impl Search<'_> {
         if !nodes[screen].has_screen() || nodes[client].has_screen() || !nodes[client].is_client {
             return None;
         }
-        let mut cards = self.place_beside(&[screen], column.take_top(column.height * SCREEN_SHARE))?;
+        let least = |style: Style| (style.art <= self.canvas.least_art()).then_some(style);
+        let (_, sizes) = self.best_style(&[client], point(column.width, column.height), &least)?;
+        let height = (column.height * SCREEN_SHARE).min(column.height - sizes[0].height - 5.0);
+        let mut cards = self.place_beside(&[screen], column.take_top(height))?;
         cards.extend(self.place_beside(&[client], column)?);
         Some(cards)
     }
@@ -80,14 +86,16 @@ impl Search<'_> {
     /// Stands the heads at the right edge of `area`, each as level with its row as its neighbors allow.
     fn place_against(&self, heads: &[usize], dock: &Dock, mut area: Rect) -> Option<Vec<CardSlot>> {
         let room = point(area.width, area.height / heads.len() as f64);
-        let max_art = if self.canvas.is_phone() { SMALL_ART } else { (room.y * 0.5).min(room.x * 0.3) };
-        let small = |style: Style| (style.art <= max_art.max(SMALL_ART)).then_some(style);
+        let max_art = if self.canvas.is_phone() { 0.0 } else { (room.x * 0.3).min(self.max_art()) };
+        let small = |style: Style| (style.art <= max_art.max(self.canvas.least_art())).then_some(style);
         // A name longer than "S1" would take the corridor if it were beside its drawing.
         let has_short_names = heads.iter().all(|&index| self.needs.nodes[index].name.len() <= 3);
-        let is_crowded = self.canvas.is_phone() && heads.len() > MAX_UPRIGHT_HEADS && has_short_names;
-        let upright = |style: Style| small(style).filter(|style| style.form == Form::Tall && !is_crowded);
-        let (style, sizes) =
-            self.best_style(heads, room, &upright).or_else(|| self.best_style(heads, room, &small))?;
+        let is_crowded = self.canvas.is_phone()
+            && heads.len() > MAX_UPRIGHT_HEADS
+            && room.y < MIN_UPRIGHT_PITCH
+            && has_short_names;
+        let adapt = |style: Style| small(style).filter(|style| !is_crowded || style.form != Form::Tall);
+        let (style, sizes) = self.best_style(heads, room, &adapt)?;
 
         let mut pitch = room.y;
         if is_crowded {
@@ -101,7 +109,7 @@ impl Search<'_> {
         for ((&index, size), (_, row)) in heads.iter().zip(sizes).zip(&dock.rows) {
             let size = self.trimmed(index, style, size);
             // A large head has room for a button either way, so that it doesn't move when it gets one.
-            let reach = (size.width / 2.0).max(style.art * 0.8);
+            let reach = (size.width / 2.0).max(style.art * if self.canvas.is_phone() { 0.7 } else { 0.8 });
             let top = row.center().y - size.height / 2.0;
             let mut bounds = rect(area.right() - reach - size.width / 2.0, top, size.width, size.height);
             if is_crowded {

@@ -1,9 +1,11 @@
 //! Patterns for placing cards: tiers, rings and explicit positions.
 
+use std::ops::RangeInclusive;
+
+use super::MAX_GROUP;
 use crate::card::{Size, Style};
 use crate::geometry::{Point, Rect, heading, point, rect};
-use crate::layout::Preferences;
-use crate::{Arrangement, Region, Requirements};
+use crate::{Arrangement, NodePosition, Region, Requirements};
 
 /// A way to place the nodes, which are given by their index in the requirements.
 #[derive(Clone, Debug, PartialEq)]
@@ -14,116 +16,126 @@ pub(crate) enum Pattern {
     Ring { members: Vec<usize>, hub: Option<usize>, clients: Vec<usize> },
     /// Positions as fractions of the area.
     Free(Vec<Point>),
+    /// The same, but the cards may overlap while the learner can drag them.
+    Dragged(Vec<Point>),
+    /// As many rows as it takes.
+    Grid(Vec<usize>),
     /// The middles of the drawings, in pixels. A card that would stick out of the area is pushed back in.
     Pinned(Vec<Point>),
 }
 
 /// The least room between two tiers, which leaves a dot enough of a path to be seen moving.
 const MIN_CORRIDOR: f64 = 18.0;
-const MAX_CORRIDOR: f64 = 430.0;
-/// The most roles that always get a tier each.
+const MAX_CORRIDOR: f64 = 520.0;
+/// The most roles that get a tier each.
 const MAX_SEPARATE_TIERS: usize = 4;
+/// The most nodes in a tier that keeps to one line.
+const MAX_UNWRAPPED: usize = 4;
+/// The numbers of servers that a cluster can have.
+const CLUSTER_SIZES: RangeInclusive<usize> = 3..=7;
 
-/// Returns the patterns that realize an arrangement, each with its cost in the layout search.
-pub(crate) fn patterns(
-    needs: &Requirements,
-    arrangement: &Arrangement,
-    is_wide: bool,
-) -> Vec<(f64, Pattern)> {
-    let preferences = Preferences::of(needs, !is_wide);
-    let all = || 0..needs.nodes.len();
-    let (clients, servers): (Vec<usize>, Vec<usize>) = all().partition(|&index| needs.nodes[index].is_client);
-    let singles = |nodes: &[usize]| nodes.iter().map(|&index| vec![index]).collect::<Vec<_>>();
-    let automatic = automatic_tiers(needs);
-    let mut patterns = vec![];
-    let mut ring = |cost: f64, members: &[usize], hub: Option<usize>| {
-        patterns.push((cost, Pattern::Ring { members: members.to_vec(), hub, clients: clients.clone() }));
-        if !clients.is_empty() {
-            patterns.push((
-                cost + 1.0,
-                Pattern::Ring { members: [members, &clients].concat(), hub, clients: vec![] },
-            ));
-        }
-    };
-    let are_peers = servers.iter().all(|&index| needs.nodes[index].group == needs.nodes[servers[0]].group);
-    let (cost, mut tiers) = match arrangement {
-        Arrangement::Tiers(tiers) if !tiers.is_empty() => (0.0, listed_tiers(needs, tiers.iter().collect())),
-        Arrangement::Regions(regions) if !regions.is_empty() => (0.0, region_tiers(needs, regions)),
-        Arrangement::Regions(_) => (
-            0.0,
-            [
-                vec![clients.clone()],
-                servers.chunks(servers.len().div_ceil(3).max(1)).map(<[usize]>::to_vec).collect(),
-            ]
-            .concat(),
-        ),
-        Arrangement::Tiers(_) => (0.0, automatic.clone()),
-        Arrangement::Grid => (0.0, vec![clients.clone(), servers.clone()]),
-        Arrangement::Chain => (0.0, [vec![clients.clone()], singles(&servers)].concat()),
-        Arrangement::Star if servers.len() > 1 => {
-            if servers.len() > 4 {
-                ring(0.0, &servers[1..], Some(servers[0]));
+/// The places in the tall form of a ring of three to eight, in percent, clockwise from the top. A circle would waste
+/// the corners of so small a stage.
+const TALL_RINGS: [&[(u8, u8)]; 6] = [
+    &[(50, 0), (100, 100), (0, 100)],
+    &[(100, 0), (100, 100), (0, 100), (0, 0)],
+    &[(50, 0), (100, 32), (85, 100), (15, 100), (0, 32)],
+    &[(50, 0), (100, 20), (100, 80), (50, 100), (0, 80), (0, 20)],
+    &[(50, 0), (96, 4), (100, 52), (75, 100), (25, 100), (0, 52), (4, 4)],
+    &[(50, 0), (100, 0), (100, 50), (100, 100), (50, 100), (0, 100), (0, 50), (0, 0)],
+];
+/// The same for a triangle and its client.
+const TALL_TRIANGLE: &[(u8, u8)] = &[(72, 0), (100, 100), (15, 100), (0, 0)];
+
+impl Pattern {
+    /// Returns the wide or the tall form of a template, or `None` if the cast doesn't suit it.
+    pub fn of(needs: &Requirements, arrangement: &Arrangement, is_tall: bool) -> Option<Pattern> {
+        let all = 0..needs.nodes.len();
+        let (clients, servers): (Vec<usize>, Vec<usize>) =
+            all.partition(|&index| needs.nodes[index].is_client);
+        let singles: Vec<Vec<usize>> = servers.iter().map(|&index| vec![index]).collect();
+        let are_peers =
+            servers.iter().all(|&index| needs.nodes[index].group == needs.nodes[servers[0]].group);
+        let mut tiers = match (arrangement, servers.len()) {
+            (Arrangement::Map(map), _) => return mapped(needs, &map.places(is_tall)),
+            (Arrangement::Free(positions), _) => return Some(free(needs, positions)),
+            (Arrangement::Cluster, count) if !CLUSTER_SIZES.contains(&count) => return None,
+            (Arrangement::Cluster | Arrangement::Ring, 3..) => return Some(ring(servers, clients, is_tall)),
+            (Arrangement::Auto, 3..=MAX_GROUP) if are_peers => return Some(ring(servers, clients, is_tall)),
+            (Arrangement::Star, 5..) => {
+                return Some(Pattern::Ring {
+                    members: servers[1..].to_vec(),
+                    hub: Some(servers[0]),
+                    clients,
+                });
             }
-            (
-                if servers.len() > 4 { 2.0 } else { 0.0 },
-                vec![clients.clone(), servers[..1].to_vec(), servers[1..].to_vec()],
-            )
-        }
-        Arrangement::Free(positions) => {
-            let position =
-                |index: usize| match positions.iter().find(|it| find(needs, &it.node) == Some(index)) {
-                    Some(it) => point(f64::from(it.x) / 1e3, f64::from(it.y) / 1e3),
-                    None => point(0.5, 0.5).moved(on_circle(index, needs.nodes.len()), 0.5),
-                };
-            patterns.push((0.0, Pattern::Free(all().map(position).collect())));
-            (preferences.rearranging_cost, automatic.clone())
-        }
-        Arrangement::Pair if servers.len() <= 2 => {
-            let (left, right) = clients.split_at(clients.len().div_ceil(2));
-            (0.0, [vec![left.to_vec()], singles(&servers), vec![right.to_vec()]].concat())
-        }
-        _ if servers.len() <= 2 && are_peers && clients.is_empty() => (0.0, singles(&servers)),
-        _ if servers.len() <= 2 || !are_peers => (0.0, automatic.clone()),
-        _ => {
-            ring(0.0, &servers, None);
-            (3.0, automatic.clone())
-        }
-    };
-    tiers.retain(|tier| !tier.is_empty());
-    let is_line = tiers.iter().all(|tier| tier.len() == 1);
-    // Two nodes that face each other should stay side by side from one step to the next.
-    // A wide stage has room for any cast to keep its direction.
-    let turning = if needs.nodes.len() == 2 {
-        6.0
-    } else if is_wide {
-        2.0
-    } else {
-        0.6
-    };
-    let mut add_tiers = |cost: f64, tiers: Vec<Vec<usize>>, prefers_vertical: bool| {
-        for vertical in [prefers_vertical, !prefers_vertical] {
-            let penalty = if vertical == prefers_vertical { 0.0 } else { turning };
-            patterns.push((cost + penalty, Pattern::Tiers { tiers: tiers.clone(), vertical }));
-        }
-    };
-    if is_line && tiers.len() > 2 {
-        // Fold a line that doesn't fit on a phone.
-        let (top, bottom) = tiers.split_at(tiers.len() / 2);
-        add_tiers(3.0, vec![top.concat(), bottom.iter().rev().flatten().copied().collect()], true);
+            (Arrangement::Star, 1..) => vec![clients, servers[..1].to_vec(), servers[1..].to_vec()],
+            (Arrangement::Auto | Arrangement::Pair | Arrangement::Sites | Arrangement::Ring, ..=2) => {
+                let (left, right) = clients.split_at(clients.len().div_ceil(2));
+                [vec![left.to_vec()], singles, vec![right.to_vec()]].concat()
+            }
+            (Arrangement::Chain, _) => [vec![clients], singles].concat(),
+            (Arrangement::Grid, _) => return Some(Pattern::Grid([clients, servers].concat())),
+            (Arrangement::Tiers(tiers), _) if !tiers.is_empty() => {
+                listed_tiers(needs, tiers.iter().collect())
+            }
+            (Arrangement::Auto | Arrangement::Tiers(_), _) => automatic_tiers(needs),
+            (Arrangement::Regions(regions), _) if !regions.is_empty() => region_tiers(needs, regions),
+            (Arrangement::Regions(_), count @ 1..) => {
+                [vec![clients], servers.chunks(count.div_ceil(3)).map(<[usize]>::to_vec).collect()].concat()
+            }
+            _ => return None,
+        };
+        tiers.retain(|tier| !tier.is_empty());
+        // A line runs across the stage in both forms.
+        let vertical = tiers.len() == 1 || is_tall && tiers.iter().any(|tier| tier.len() > 1);
+        Some(Pattern::Tiers { tiers, vertical })
     }
-    if tiers != automatic {
-        add_tiers(cost + 9.0, automatic, !is_wide);
-    } else if tiers.len() > MAX_SEPARATE_TIERS
-        && let Some(merged) = merge_branches(needs, automatic)
-    {
-        add_tiers(cost + 1.5, merged, !is_wide);
+
+    /// Returns `true` if all the nodes are side by side.
+    pub fn is_line(&self) -> bool {
+        match self {
+            Pattern::Tiers { tiers, .. } => tiers.len() == 1 || tiers.iter().all(|tier| tier.len() == 1),
+            Pattern::Free(places) => places.iter().all(|at| at.y == places[0].y),
+            _ => false,
+        }
     }
-    let prefers_vertical = tiers.len() == 1 || !is_wide && !is_line;
-    add_tiers(cost, tiers, prefers_vertical);
-    if (3..=8).contains(&needs.nodes.len()) && !preferences.is_rectilinear {
-        patterns.push((9.0, Pattern::Ring { members: all().collect(), hub: None, clients: vec![] }));
+}
+
+/// Returns a ring of servers. In the tall form, the clients join it at the upper left.
+fn ring(members: Vec<usize>, clients: Vec<usize>, is_tall: bool) -> Pattern {
+    let count = members.len() + clients.len();
+    let table = match TALL_RINGS.get(count - 3).filter(|_| is_tall) {
+        Some(_) if (members.len(), clients.len()) == (3, 1) => TALL_TRIANGLE,
+        Some(table) => table,
+        None => return Pattern::Ring { members, hub: None, clients },
+    };
+    let mut places = vec![Point::default(); count];
+    for (&index, &(x, y)) in members.iter().chain(&clients).zip(table) {
+        let is_in_corner = clients.last() == Some(&index);
+        if !is_in_corner {
+            places[index] = point(f64::from(x) / 100.0, f64::from(y) / 100.0);
+        }
     }
-    patterns
+    Pattern::Free(places)
+}
+
+/// Puts each node between the first and the last of its places on a map. Returns `None` if one has no place.
+fn mapped(needs: &Requirements, places: &[(&str, Point)]) -> Option<Pattern> {
+    let mut middles = vec![];
+    for node in &needs.nodes {
+        let own = || places.iter().filter(|(name, _)| node.key.eq_ignore_ascii_case(name));
+        middles.push(own().next()?.1.toward(own().next_back()?.1, 0.5));
+    }
+    Some(Pattern::Free(middles))
+}
+
+fn free(needs: &Requirements, positions: &[NodePosition]) -> Pattern {
+    let place = |index: usize| match positions.iter().find(|it| find(needs, &it.node) == Some(index)) {
+        Some(it) => point(f64::from(it.x) / 1e3, f64::from(it.y) / 1e3),
+        None => point(0.5, 0.5).moved(on_circle(index, needs.nodes.len()), 0.5),
+    };
+    Pattern::Dragged((0..needs.nodes.len()).map(place).collect())
 }
 
 fn find(needs: &Requirements, name: &str) -> Option<usize> {
@@ -176,12 +188,12 @@ fn automatic_tiers(needs: &Requirements) -> Vec<Vec<usize>> {
         };
         tiers.push(groups.remove(groups.iter().position(is_next).unwrap_or(0)));
     }
-    tiers
+    if tiers.len() > MAX_SEPARATE_TIERS { merge_branches(needs, tiers) } else { tiers }
 }
 
-/// Returns fewer tiers, in which groups that are as many links from the first one share a tier, if there are any such.
-fn merge_branches(needs: &Requirements, mut groups: Vec<Vec<usize>>) -> Option<Vec<Vec<usize>>> {
-    let (count, mut tiers) = (groups.len(), Vec::<Vec<usize>>::new());
+/// Returns fewer tiers, in which groups that are as many links from the first one share a tier.
+fn merge_branches(needs: &Requirements, mut groups: Vec<Vec<usize>>) -> Vec<Vec<usize>> {
+    let mut tiers = Vec::<Vec<usize>>::new();
     while !groups.is_empty() {
         let mut tier = vec![];
         groups.retain(|group| {
@@ -194,7 +206,7 @@ fn merge_branches(needs: &Requirements, mut groups: Vec<Vec<usize>>) -> Option<V
         });
         tiers.push(if tier.is_empty() { groups.remove(0) } else { tier });
     }
-    (tiers.len() < count).then_some(tiers)
+    tiers
 }
 
 fn is_linked(needs: &Requirements, a: usize, b: usize) -> bool {
@@ -209,32 +221,33 @@ fn on_circle(index: usize, count: usize) -> Point {
 }
 
 impl Pattern {
-    /// Returns the cards' bounds and the cost of any wrapped tiers, or `None` if they don't fit in `area`.
+    /// Returns the cards' bounds, or `None` if they don't fit in `area`.
     pub fn place(
         &self,
         styles: &[Style],
         sizes: &[Size],
         mut area: Rect,
         may_overlap: bool,
-    ) -> Option<(Vec<Rect>, f64)> {
+    ) -> Option<Vec<Rect>> {
         // Each box holds a card and its queue.
         let mut boxes: Vec<Rect> =
             sizes.iter().map(|size| rect(0.0, 0.0, size.width, size.height + size.queue)).collect();
-        let mut cost = 0.0;
         match self {
             Pattern::Tiers { tiers, vertical: false } => {
-                cost = place_tiers(tiers, &mut boxes, area)?;
+                place_tiers(tiers, &mut boxes, area, MAX_UNWRAPPED)?;
                 align_line(tiers, sizes, &mut boxes, area);
             }
-            Pattern::Tiers { tiers, vertical: true } => {
-                boxes.iter_mut().for_each(|it| *it = it.transposed());
-                cost = place_tiers(tiers, &mut boxes, area.transposed())?;
-                boxes.iter_mut().for_each(|it| *it = it.transposed());
-            }
+            Pattern::Tiers { tiers, vertical: true } => place_rows(tiers, &mut boxes, area, MAX_UNWRAPPED)?,
+            Pattern::Grid(nodes) => place_rows(std::slice::from_ref(nodes), &mut boxes, area, 0)?,
             Pattern::Ring { members, hub, clients } => {
                 if !clients.is_empty() {
                     let width = clients.iter().map(|&index| boxes[index].width).fold(0.0, f64::max);
-                    cost = place_tiers(std::slice::from_ref(clients), &mut boxes, area.take_left(width))?;
+                    let mut column = area.take_left(width);
+                    if let [only] = clients[..] {
+                        // From up here, it can reach the top of the ring without crossing it.
+                        column.height = column.height.min(boxes[only].height * 1.15);
+                    }
+                    place_tiers(std::slice::from_ref(clients), &mut boxes, column, 0)?;
                     area.take_left(area.width * 0.08);
                 }
                 let area = Rect::around(area.center(), area.width.min(area.height * 1.9), area.height);
@@ -259,19 +272,19 @@ impl Pattern {
                     *it = it.shifted(offset).kept_inside(area);
                 }
             }
-            Pattern::Free(positions) => {
+            Pattern::Free(positions) | Pattern::Dragged(positions) => {
                 boxes.iter_mut().zip(positions).for_each(|(it, at)| *it = spread(*it, *at, area))
             }
         }
         let needs_check = match self {
-            Pattern::Tiers { .. } => false,
-            Pattern::Ring { .. } | Pattern::Pinned(_) => true,
-            Pattern::Free(_) => !may_overlap,
+            Pattern::Tiers { .. } | Pattern::Grid(_) => false,
+            Pattern::Ring { .. } | Pattern::Pinned(_) | Pattern::Free(_) => true,
+            Pattern::Dragged(_) => !may_overlap,
         };
         if needs_check && !are_apart(&boxes, area) {
             return None;
         }
-        Some((boxes.iter().zip(sizes).map(|(it, size)| Rect { height: size.height, ..*it }).collect(), cost))
+        Some(boxes.iter().zip(sizes).map(|(it, size)| Rect { height: size.height, ..*it }).collect())
     }
 }
 
@@ -294,15 +307,22 @@ fn are_apart(boxes: &[Rect], area: Rect) -> bool {
     })
 }
 
-/// Places tiers from left to right. Returns the cost of wrapping them.
-fn place_tiers(tiers: &[Vec<usize>], boxes: &mut [Rect], area: Rect) -> Option<f64> {
+/// Like [`place_tiers`], from top to bottom.
+fn place_rows(tiers: &[Vec<usize>], boxes: &mut [Rect], area: Rect, max_unwrapped: usize) -> Option<()> {
+    boxes.iter_mut().for_each(|it| *it = it.transposed());
+    place_tiers(tiers, boxes, area.transposed(), max_unwrapped)?;
+    boxes.iter_mut().for_each(|it| *it = it.transposed());
+    Some(())
+}
+
+/// Places tiers from left to right, if they fit. Those with more than `max_unwrapped` nodes may wrap.
+fn place_tiers(tiers: &[Vec<usize>], boxes: &mut [Rect], area: Rect, max_unwrapped: usize) -> Option<()> {
     // A tier is a block of one or more columns.
     struct Block {
         rows: usize,
         cell: Point,
         width: f64,
     }
-    let mut cost = 0.0;
     let mut blocks = vec![];
     for tier in tiers {
         let cell = tier.iter().fold(point(0.0, 0.0), |cell, &index| {
@@ -316,7 +336,9 @@ fn place_tiers(tiers: &[Vec<usize>], boxes: &mut [Rect], area: Rect) -> Option<f
             ((area.height + gap) / (cell.y + gap)) as usize
         };
         let columns = tier.len().div_ceil(Some(fitting).filter(|&rows| rows > 0)?);
-        cost += if columns > 1 && tier.len() <= 8 { 4.0 } else { (columns - 1).min(2) as f64 * 0.6 };
+        if columns > 1 && tier.len() <= max_unwrapped {
+            return None;
+        }
         blocks.push(Block {
             rows: tier.len().div_ceil(columns),
             cell,
@@ -363,7 +385,7 @@ fn place_tiers(tiers: &[Vec<usize>], boxes: &mut [Rect], area: Rect) -> Option<f
         }
         x += block.width + corridor;
     }
-    Some(cost)
+    Some(())
 }
 
 /// Centers the cards of single-node tiers on one line regardless of their queues, so that wires are level.
