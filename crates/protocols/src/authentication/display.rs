@@ -4,7 +4,7 @@ use faultline_model::prelude::*;
 use faultline_model::{EntryState, RuleId, ScreenEntry};
 
 use super::figure::{letters, order_nonce, payee_hue};
-use super::properties::{History, agreement, integrity, no_replay, parties, secrecy};
+use super::properties::{agreement, integrity, no_replay, paid, parties, secrecy};
 use super::{
     ANSWER, Attacker, Authentication, Bank, CHALLENGE, CHECK_NAME, CHECK_REPLAY, CHECK_SEAL, Customer,
     Global, IMPOSSIBLE, Knobs, LOG_IN, Msg, NO_KEY, Op, Order, PAY, Party, Payment, RULES, Tag, UNEXPECTED,
@@ -122,7 +122,6 @@ impl ProtocolDisplay for Authentication {
 
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let (bank, eve, ana) = parties(global);
-        let paid = History::of(global).paid;
         let held = match eve.in_hand() {
             Some(Msg::Order { order: Order { nonce: Some(_), .. }, .. }) => "numbered-order",
             Some(Msg::Order { .. }) => "order",
@@ -139,8 +138,8 @@ impl ProtocolDisplay for Authentication {
             Observable::new("eve.holds", held),
             Observable::new("eve.lock", lock),
             Observable::new("eve.captured", eve.captured.len()),
-            Observable::new("paid.eve", total_paid(&paid, "Eve")),
-            Observable::new("paid.bo", total_paid(&paid, "Bo")),
+            Observable::new("paid.eve", total_paid(paid(global), "Eve")),
+            Observable::new("paid.bo", total_paid(paid(global), "Bo")),
             Observable::new("bank.challenges", bank.challenges),
             Observable::new("bank.logins", bank.sessions.len()),
             Observable::new("bank.rule", rule(Party::Bank)),
@@ -165,8 +164,8 @@ fn latest<T>(items: &[T]) -> impl Iterator<Item = &T> {
     items.iter().skip(items.len().saturating_sub(MAX_SHOWN))
 }
 
-fn total_paid(paid: &[Payment], payee: &str) -> u32 {
-    paid.iter().filter(|it| it.payee == payee).map(|it| it.amount).sum()
+fn total_paid<'a>(payments: impl IntoIterator<Item = &'a Payment>, payee: &str) -> u32 {
+    payments.into_iter().filter(|it| it.payee == payee).map(|it| it.amount).sum()
 }
 
 fn bank_summary(bank: &Bank, knobs: &Knobs, cast: &Cast) -> NodeSummary {

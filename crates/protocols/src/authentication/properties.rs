@@ -37,37 +37,35 @@ pub(super) fn parties<'a>(global: &Global<'a>) -> (&'a Bank, &'a Attacker, &'a C
     }
 }
 
-/// Everything that the parties have done, including what they've since forgotten.
-#[derive(Default)]
-pub(super) struct History {
-    ordered: Vec<Payment>,
-    pub paid: Vec<Payment>,
-    customer_sessions: Vec<Session>,
-    bank_sessions: Vec<Session>,
-}
-
-impl History {
-    pub fn of(global: &Global<'_>) -> History {
-        let mut history = History::default();
-        for state in past_and_present(global) {
-            match state {
-                Authentication::Bank(bank) => {
-                    history.paid.extend_from_slice(&bank.paid);
-                    history.bank_sessions.extend_from_slice(&bank.sessions);
-                }
-                Authentication::Customer(ana) => {
-                    history.ordered.extend_from_slice(&ana.ordered);
-                    history.customer_sessions.extend_from_slice(&ana.sessions);
-                }
-                Authentication::Attacker(_) => {}
-            }
-        }
-        history
-    }
-}
-
+/// Returns the parties' states, including those that they've since forgotten.
 fn past_and_present<'a>(global: &Global<'a>) -> impl Iterator<Item = &'a Authentication> {
     global.ghost.iter().chain(global.nodes().map(|(_, state, _)| state))
+}
+
+/// Returns every payment that Ana has ever ordered.
+fn ordered<'a>(global: &Global<'a>) -> impl Iterator<Item = &'a Payment> {
+    past_and_present(global).flat_map(|state| match state {
+        Authentication::Customer(ana) => &ana.ordered[..],
+        _ => &[],
+    })
+}
+
+/// Returns every payment that the bank has ever made.
+pub(super) fn paid<'a>(global: &Global<'a>) -> impl Iterator<Item = &'a Payment> {
+    past_and_present(global).flat_map(|state| match state {
+        Authentication::Bank(bank) => &bank.paid[..],
+        _ => &[],
+    })
+}
+
+/// Returns every session that `owner` has ever believed to be with `peer`.
+fn sessions<'a>(global: &Global<'a>, owner: Party, peer: Party) -> impl Iterator<Item = &'a Session> {
+    let all = past_and_present(global).flat_map(move |state| match (owner, state) {
+        (Party::Bank, Authentication::Bank(bank)) => &bank.sessions[..],
+        (Party::Ana, Authentication::Customer(ana)) => &ana.sessions[..],
+        _ => &[],
+    });
+    all.filter(move |it| it.peer == peer)
 }
 
 fn has_leaked(global: &Global<'_>, nonce: Nonce) -> bool {
@@ -75,44 +73,37 @@ fn has_leaked(global: &Global<'_>, nonce: Nonce) -> bool {
         .any(|it| matches!(it, Authentication::Attacker(eve) if eve.known_nonces().contains(&nonce)))
 }
 
-fn count<T: PartialEq>(items: &[T], item: &T) -> usize {
-    items.iter().filter(|it| *it == item).count()
-}
-
-fn sessions_with(sessions: &[Session], peer: Party) -> impl Iterator<Item = &Session> {
-    sessions.iter().filter(move |it| it.peer == peer)
+fn count<'a, T: PartialEq + 'a>(items: impl Iterator<Item = &'a T>, item: &T) -> usize {
+    items.filter(|it| *it == item).count()
 }
 
 pub(super) fn integrity(global: &Global<'_>) -> Verdict {
-    let History { ordered, paid, .. } = History::of(global);
-    let Some(forged) = paid.iter().find(|it| !ordered.contains(it)) else { return Ok(()) };
+    let Some(forged) = paid(global).find(|it| count(ordered(global), *it) == 0) else { return Ok(()) };
     let (payee, amount) = (&forged.payee, forged.amount);
     violation(tr!("{payee} got ${amount} that Ana never sent"), &[Party::Bank.node()])
 }
 
 pub(super) fn no_replay(global: &Global<'_>) -> Verdict {
-    let History { ordered, paid, .. } = History::of(global);
-    if ordered.iter().any(|it| count(&paid, it) > count(&ordered, it)) {
+    if ordered(global).any(|it| count(paid(global), it) > count(ordered(global), it)) {
         return violation(tr!("The bank paid the same order again"), &[Party::Bank.node()]);
     }
     Ok(())
 }
 
 pub(super) fn agreement(global: &Global<'_>) -> Verdict {
-    let History { customer_sessions, bank_sessions, .. } = History::of(global);
-    let is_unmatched = |it: &Session| {
-        count(&bank_sessions, it) > count(&customer_sessions, &Session { peer: Party::Bank, ..*it })
-    };
-    if sessions_with(&bank_sessions, Party::Ana).any(is_unmatched) {
+    let logins = || sessions(global, Party::Bank, Party::Ana);
+    let handshakes = || sessions(global, Party::Ana, Party::Bank);
+    let is_unmatched =
+        |it: &Session| count(logins(), it) > count(handshakes(), &Session { peer: Party::Bank, ..*it });
+    if logins().any(is_unmatched) {
         return violation(tr!("Eve is logged in to the bank as Ana"), &[Party::Bank.node()]);
     }
     Ok(())
 }
 
 pub(super) fn secrecy(global: &Global<'_>) -> Verdict {
-    let History { customer_sessions, bank_sessions, .. } = History::of(global);
     let mut shared =
-        sessions_with(&bank_sessions, Party::Ana).chain(sessions_with(&customer_sessions, Party::Bank));
+        sessions(global, Party::Bank, Party::Ana).chain(sessions(global, Party::Ana, Party::Bank));
     if shared.any(|it| has_leaked(global, it.hello) || has_leaked(global, it.challenge)) {
         return violation(tr!("Eve has read a secret nonce"), &[Party::Eve.node()]);
     }
