@@ -204,7 +204,7 @@ impl Layout {
 
 /// Lays out a run. If it doesn't fit the template, it gets the default one, and [`crate::Frame::misfit`] says so.
 ///
-/// The layout takes half or all of the canvas's spare height if that makes small machines larger.
+/// The layout takes some of the canvas's spare height if that makes small machines larger.
 pub fn plan(needs: &Requirements, arrangement: &Arrangement, canvas: Canvas) -> Layout {
     plan_after(None, needs, arrangement, canvas)
 }
@@ -225,20 +225,23 @@ pub(crate) fn plan_after(
     let roomy = if needs.is_pair() { ROOMY_ART } else { card::COMFORTABLE_ART };
     let wanted = precedent.map_or(roomy, |it| it.smallest_drawing().max(canvas.least_art()).min(roomy));
     let mut layout = with_height(precedent.map_or(canvas.height, Layout::height));
-    for height in [0.5, 1.0].map(|share| canvas.height + share * canvas.spare_height) {
-        if height > layout.height()
-            && (layout.smallest_drawing() < wanted || layout.flaws != Flaws::default())
-        {
+    // Comfort is worth less of the text's room than a picture that works at all.
+    for height in [0.5, 1.0].map(|share| (canvas.height + share * canvas.spare_height).min(TWO_LEVEL_HEIGHT))
+    {
+        let is_cramped = layout.smallest_drawing() < wanted || layout.flaws.serious() != Flaws::default();
+        if height > layout.height() && is_cramped {
             let taller = with_height(height);
-            let has_grown = taller.smallest_drawing().min(wanted) > layout.smallest_drawing()
-                || layout.has_undersized_machine() && !taller.has_undersized_machine();
+            let has_grown = taller.smallest_drawing().min(wanted) > layout.smallest_drawing();
             let is_congested = layout.flaws.hides_wires() && !needs.waiting_areas.is_empty();
             if has_grown || is_congested || taller.flaws.serious() < layout.flaws.serious() {
                 layout = taller;
             }
         }
     }
-    layout
+    let works = |it: &Layout| it.smallest_drawing() > 0.0 && !it.has_undersized_machine();
+    let tallest = canvas.nearest_height(CROWDED_HEIGHT);
+    let rescued = (tallest > layout.height() && !works(&layout)).then(|| with_height(tallest));
+    rescued.filter(works).unwrap_or(layout)
 }
 
 /// Returns the height that a picture takes on a phone whatever the size of its cards, if it has one.

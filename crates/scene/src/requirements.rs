@@ -278,6 +278,12 @@ impl NodeNeeds {
         self.props.screen.is_some()
     }
 
+    /// Returns `true` if the node has a record or several tiles.
+    pub fn has_wide_values(&self) -> bool {
+        self.has_record()
+            || self.rows.iter().any(|row| matches!(&row.value, Value::Tiles(cards) if cards.len() > 1))
+    }
+
     pub fn has_record(&self) -> bool {
         self.rows.iter().any(|row| matches!(row.value, Value::Record(..)))
     }

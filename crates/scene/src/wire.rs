@@ -57,7 +57,7 @@ impl Wire {
 
     /// Creates a wire between two nodes' drawings, bowed by `rise` pixels to the left of its direction. It stays out
     /// of the drawings and of the text beside or below them.
-    fn between(ends: [&CardSlot; 2], rise: f64) -> Wire {
+    pub fn between(ends: [&CardSlot; 2], rise: f64) -> Wire {
         let [(from, from_text), (to, to_text)] = ends.map(|slot| {
             let (side, base, card) = (slot.style.art, slot.base(), slot.bounds);
             // Most drawings are narrower than their square, and a wire should touch them.
@@ -72,7 +72,14 @@ impl Wire {
             };
             (art, text)
         });
-        let (a, b) = (from.center(), to.center());
+        // A wire to a cluster leaves a screen at the end that is nearest to its server, so that it passes the others.
+        let port = |own: Rect, other: &CardSlot| match other.style.has_disc {
+            true => {
+                Rect::around(other.place(), own.width, own.width.min(own.height)).kept_inside(own).center()
+            }
+            false => own.center(),
+        };
+        let (a, b) = (port(from, ends[1]), port(to, ends[0]));
         let control = |fraction: f64| a.toward(b, fraction).moved(a.direction(b).normal(), -rise / 0.75);
         let curve = [a, control(1.0 / 3.0), control(2.0 / 3.0), b];
         let mut wire = Wire { curve, visible: [0.0, 1.0], ..Wire::default() };

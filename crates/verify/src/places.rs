@@ -87,7 +87,9 @@ impl Places {
         for item in &frame.items {
             match item.key {
                 Key::Node(id) if let Some(node) = card(id) => {
-                    machines.push((node.key.clone(), item.drawing().unwrap_or(item.bounds).center()));
+                    // The drawing on a screen's card is its user.
+                    let drawing = item.drawing().filter(|_| node.screen.is_none());
+                    machines.push((node.key.clone(), drawing.unwrap_or(item.bounds).center()));
                 }
                 Key::Handle(gesture) if gesture.node().is_none_or(|id| !scene.hosted.contains(&id)) => {
                     buttons.extend(button_of(gesture).map(|button| (button, item.label.clone(), item.at)));

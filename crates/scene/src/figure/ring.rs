@@ -562,7 +562,8 @@ fn place_aside(
     placed: &mut Vec<HostedNode>,
 ) {
     let (count, x) = (ring.members.len() as f64, circle.center.x - circle.radius - 64.0 - size.x / 2.0);
-    let pitch = (area.height / count).min(size.y + 12.0);
+    // The gaps are for the members' buttons.
+    let pitch = (area.height / count).min(size.y + crate::MIN_HANDLE_DISTANCE);
     if placed.is_empty() && pitch >= size.y + 4.0 && x - size.x / 2.0 >= area.x {
         for (index, member) in ring.members.iter().enumerate() {
             let port = point(x, circle.center.y + (index as f64 - (count - 1.0) / 2.0) * pitch);

@@ -84,6 +84,17 @@ const ROOMY: Style = Style {
     min_pitch: 110.0,
 };
 
+const MEDIUM: Style = Style {
+    value: Font::bold(26.0),
+    heading: Font::bold(16.0),
+    caption: Font::bold(15.0),
+    symbol: 32.0,
+    gap: 8.0,
+    padding: 6.0,
+    radius: 11.0,
+    min_pitch: 80.0,
+};
+
 const COMPACT: Style = Style {
     value: Font::bold(19.0),
     heading: Font::bold(MIN_TEXT_SIZE),
@@ -107,7 +118,11 @@ fn describe(figure: Figure, scene: &mut Scene, casting: &Casting, _: Option<Drag
 
 fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
     let (dock, Figure::Tally(tally)) = (layout.dock.as_ref()?, scene.figure.as_ref()?) else { return None };
-    let style = if dock.is_roomy { &ROOMY } else { &COMPACT };
+    let style = match dock.rows.first()?.1.height {
+        _ if dock.is_roomy => &ROOMY,
+        95.0.. if layout.canvas.is_roomy() => &MEDIUM,
+        _ => &COMPACT,
+    };
     let bounds = dock.header.union(dock.footer);
     let width = bounds.width + style.gap;
     let rounds = shown_rounds(tally, ((width / style.min_pitch) as usize).max(MIN_COLUMNS));

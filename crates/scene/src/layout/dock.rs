@@ -274,21 +274,33 @@ impl Composer<'_> {
         let upright = |style| {
             small(style).filter(|it| it.form == Form::Tall && it.detail == Detail::Full && it.art >= enough)
         };
-        let (style, sizes) = self
+        let (style, mut sizes) = self
             .best_style(nodes, room, &upright)
             .or_else(|| self.best_style(nodes, point(room.x, head_pitch), &small))?;
-        let width = sizes.first()?.width;
-        let x = area.x + (indent - if style.form == Form::Tall { width / 2.0 } else { 80.0 }).max(0.0);
+        // The drawings line up, so a head without a button has no use for the width of one that has it.
+        for (size, &index) in sizes.iter_mut().zip(nodes).filter(|_| style.form != Form::Tall) {
+            size.width =
+                style.measure(&self.needs.nodes[index], self.canvas.density, self.needs.status_ems()).width;
+        }
+        let anchor = |size: Size| style.place(size, rect(0.0, 0.0, size.width, size.height));
+        let left_reach = sizes.iter().map(|&size| anchor(size).x).fold(0.0, f64::max);
+        let right_reach = sizes.iter().map(|&size| size.width - anchor(size).x).fold(0.0, f64::max);
+        // A name beside its drawing takes its room from the corridor, and not from the row.
+        let limit =
+            if style.form == Form::Tall { indent } else { area.width - needs.width * 1.1 - right_reach };
+        let x = area.x + indent.min(limit).max(left_reach);
 
         // The rows leave room for messages between them, unless that makes them too low.
         let gap = if is_roomy { 56.0 } else { 33.0 };
         let row_height = if pitch > 2.1 * gap { pitch - gap } else { pitch * 0.84 }.min(max_height);
+        let has_values = nodes.iter().any(|&index| self.needs.nodes[index].row_count > 0);
         let (mut cards, mut rows) = (vec![], vec![]);
         for (&index, size) in nodes.iter().zip(sizes) {
             let (line, share) = (area.take_top(pitch), column.take_top(head_pitch));
-            let card = rect(x, 0.0, size.width, size.height);
-            let card = Rect { y: line.center().y - style.place(size, card).y, ..card };
-            let card = card.kept_inside(if size.height <= pitch { line } else { share });
+            let anchor = anchor(size);
+            let card = rect(x - anchor.x, line.center().y - anchor.y, size.width, size.height);
+            // A card with values may outgrow its line during a step, and mustn't jump when it does.
+            let card = card.kept_inside(if size.height <= pitch && !has_values { line } else { share });
             cards.push(self.cropped(index, self.card_slot(index, card, style, size)));
             let room = Rect { height: pitch - (REASON_HEIGHT - footer).max(0.0), ..line };
             rows.push((

@@ -4,6 +4,8 @@
 //! screens shrink first, then the figure, and the machines last. The first sizes without [`Flaws`] are taken, or else the
 //! first with the least.
 
+use faultline_model::NodeId;
+
 use super::pattern::Pattern;
 use super::{CardSlot, Composer, Layout, REGION_CAPTION_HEIGHT};
 use crate::card::{self, CROWD_STYLES, Detail, Form, Size, Style};
@@ -21,7 +23,7 @@ const FIGURE_SHARE: f64 = 0.38;
 /// The same below a single line of machines.
 const FIGURE_SHARE_BELOW_LINE: f64 = 0.52;
 /// The shares of the width for a figure beside the machines, from large to small.
-const FIGURE_SHARES_BESIDE: [f64; 3] = [0.68, 0.6, 0.45];
+const FIGURE_SHARES_BESIDE: [f64; 3] = [0.64, 0.55, 0.45];
 /// The share of the stage for the cards that aren't part of a ring or network figure.
 const OUTSIDER_SHARE: f64 = 0.22;
 /// The factor by which a figure grows taller than it needs to be, within its share.
@@ -42,7 +44,8 @@ pub(crate) struct Flaws {
     omits_contents: bool,
     /// The pixels by which the machines fall short of the canvas's least size.
     undersize: usize,
-    omits_labels: bool,
+    /// Whether secondary things are left out, such as the labels of values.
+    pub(super) omits_details: bool,
     /// The number of places at which messages have no room to wait.
     stranded_messages: usize,
     /// The farthest that a machine has moved since the last layout, in halves of a touch target.
@@ -137,8 +140,12 @@ impl Composer<'_> {
     /// Returns the height of the largest screen that doesn't dwarf the network.
     fn max_screen_height(&self) -> f64 {
         let machines = self.needs.nodes.iter().filter(|node| !node.has_screen()).count();
+        // A screen that had to shrink stays that size, instead of going back and forth.
+        let mut earlier =
+            self.precedent.iter().flat_map(|it| &it.cards).filter_map(|it| it.size.props.device);
         match machines {
             _ if machines == self.needs.nodes.len() || self.canvas.is_phone() => f64::INFINITY,
+            _ if let Some(screen) = earlier.find(|it| it.user.is_none()) => screen.size.y,
             0 => f64::INFINITY,
             1 | 2 => self.canvas.height * 0.65,
             _ => self.canvas.height * 0.5,
@@ -165,7 +172,13 @@ impl Composer<'_> {
         let mut styles = card::styles(self.canvas);
         styles.retain(|style| {
             let shortens_values = is_workbench && style.is_narrow() && style.detail == Detail::Full;
-            style.art <= max_art && !shortens_values && (!is_cluster || style.form == Form::Tall)
+            let has_form = match style.form {
+                Form::Tall | Form::Token => true,
+                Form::Row => !is_cluster,
+                // A drawing beside wide values would take the room that messages need.
+                Form::Side => !is_cluster && !self.needs.nodes.iter().any(NodeNeeds::has_wide_values),
+            };
+            style.art <= max_art && !shortens_values && has_form
         });
         styles.iter_mut().for_each(|style| style.has_disc = is_cluster);
         let style_in =
@@ -193,7 +206,7 @@ impl Composer<'_> {
                 let has_values = node.row_count > 0 && self.canvas.density == Density::Lesson;
                 flaws.omits_contents |=
                     machine.detail < if has_values { Detail::Values } else { Detail::Status };
-                flaws.omits_labels = machine.detail < Detail::Full;
+                flaws.omits_details = machine.detail < Detail::Full;
                 flaws.undersize = (self.canvas.least_art() - machine.art) as usize;
                 flaws.is_compact = machine.art < self.canvas.typical_art() || machine.form != Form::Tall;
             }
@@ -348,7 +361,7 @@ impl Composer<'_> {
             let in_cluster = ends.map(|id| layout.is_in_cluster(id));
             // The workbench draws every link, and arcs between all pairs would be a tangle.
             let is_tangle = self.canvas.density == Density::Workbench && self.links.len() > 3;
-            let clears_discs = in_cluster.contains(&true) && !crosses_disc(&layout, [from, to]);
+            let clears_discs = in_cluster.contains(&true) && crosses_disc(&layout, *ends) == Some(false);
             let bending = match waiting_area {
                 _ if is_tangle || clears_discs || self.needs.card_margin > 0.0 => Bending::Never,
                 // A message that waits on a detour would seem to be going nowhere.
@@ -384,9 +397,10 @@ impl Composer<'_> {
     }
 }
 
-/// Returns `true` if the straight wire between two cards passes behind the disc on a third.
-fn crosses_disc(layout: &Layout, [from, to]: [Rect; 2]) -> bool {
-    let others = layout.cards.iter().filter(|slot| ![from, to].contains(&slot.bounds));
+/// Returns whether the straight wire between two nodes passes behind the disc of a third, if both have cards.
+fn crosses_disc(layout: &Layout, ends: [NodeId; 2]) -> Option<bool> {
+    let [from, .., to] = Wire::between([layout.slot(ends[0])?, layout.slot(ends[1])?], 0.0).curve;
+    let others = layout.cards.iter().filter(|slot| !ends.contains(&slot.id));
     let mut discs = others.filter_map(|slot| slot.size.props.disc(slot.base()));
-    discs.any(|disc| disc.center().distance_to_segment(from.center(), to.center()) < disc.width / 2.0)
+    Some(discs.any(|disc| disc.center().distance_to_segment(from, to) < disc.width / 2.0))
 }

@@ -60,13 +60,16 @@ impl Composer<'_> {
         let strips = self.strips()?;
         let screens =
             screen::SIZES.iter().chain([&CORNER_SCREEN]).filter(|it| it.phone.y >= CORNER_SCREEN.phone.y);
+        let max_art = match self.is_one_row() {
+            true if self.canvas.is_phone() => self.canvas.least_art(),
+            true if self.canvas.is_roomy() && !self.canvas.is_lofty() => self.canvas.typical_art(),
+            _ => f64::INFINITY,
+        };
         let servers = card::styles(self.canvas)
             .into_iter()
             .map(|style| style.sharing(strips.servers.width, 3))
             .filter(|style| style.form == Form::Tall && style.detail == Detail::Full)
-            .filter(|style| {
-                !(self.canvas.is_phone() && self.is_one_row()) || style.art <= self.canvas.least_art()
-            });
+            .filter(|style| style.art <= max_art);
         let pairs: [(_, _, _, Vec<card::Style>); 2] = [
             (
                 sites.screens,

@@ -52,6 +52,7 @@ impl Composer<'_> {
         let dock = Dock { rows: heads.iter().map(row).collect(), header, footer, is_roomy };
 
         let mut layout = self.docked_layout(figure, cards, dock.clone(), corridor);
+        layout.flaws.omits_details = header.height < needs.header;
         for (ends, _) in &self.links {
             if let (Some(from), Some(row)) = (layout.slot(ends[0]), dock.row(ends[1])) {
                 let wire = wire_into(row, from, dock.row(ends[0]));

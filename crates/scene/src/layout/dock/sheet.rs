@@ -24,7 +24,7 @@ const WIDTH_FACTORS: [f64; 2] = [1.0, 0.85];
 /// The share of a wide stage that stays free on the right if no machines face the heads.
 const CENTERING_SHARE: f64 = 0.15;
 /// The height per head below which large type would leave a cell no room for its words.
-const MIN_ROOMY_PITCH: f64 = 128.0;
+const MIN_ROOMY_PITCH: f64 = 160.0;
 /// The part of a small stage's margin that the sheet takes, to stand clear of the heads without narrowing the corridor.
 const OVERHANG: f64 = 2.5;
 
@@ -46,7 +46,11 @@ impl Composer<'_> {
         })?;
 
         let is_roomy = self.canvas.is_roomy() && area.height >= MIN_ROOMY_PITCH * heads.len() as f64;
-        let (share, scale) = if is_roomy { (0.4, 2.2) } else { (0.35, 1.0) };
+        let (share, scale) = match (is_roomy, self.canvas.is_roomy()) {
+            (true, _) => (0.4, 2.2),
+            (false, true) => (0.38, 1.4),
+            (false, false) => (0.35, 1.0),
+        };
         let gap = if self.canvas.is_roomy() { 12.0 } else { 1.0 + OVERHANG };
         area.width += if is_roomy { 0.0 } else { OVERHANG };
         let width = (area.width * share).max(needs.width) * factor;
