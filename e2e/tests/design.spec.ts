@@ -169,6 +169,35 @@ test('the API template shows what a crash of its cache does', async ({ page }) =
   await expect(page.getByRole('tabpanel')).toContainText('postgres can’t carry the reads without its cache');
 });
 
+/** Expects the whole system, the transport and readable charts to be on a laptop's screen together. */
+async function expectToFitLaptops(page: Page) {
+  for (const [width, height] of [[1366, 650], [1280, 650], [1280, 720]]) {
+    await page.setViewportSize({ width, height });
+    const overflow = (it: Element) => [it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight];
+    await expect.poll(() => page.locator('.design-picture').evaluate(overflow)).toEqual([0, 0]);
+    await expect(page.locator('.design-transport')).toBeInViewport({ ratio: 1 });
+    const chart = page.locator('.design-chart').first();
+    const tickY = (label: string) => chart.getByText(label, { exact: true }).evaluate((it) => Number(it.getAttribute('y')));
+    await expect(chart).toBeInViewport({ ratio: 1 });
+    await expect.poll(async () => (await tickY('0%')) - (await tickY('100%'))).toBeGreaterThanOrEqual(60);
+  }
+}
+
+test('every template fits a laptop, with charts that can be read', async ({ page }) => {
+  await page.goto('design/');
+  const templates = { 'API with Redis, PostgreSQL and payments': 7, 'Start from scratch': 2, 'Online store': 7 };
+  for (const [name, components] of Object.entries(templates)) {
+    await button(page, name).click();
+    await expect(page.locator('.design-node')).toHaveCount(components);
+    await expectToFitLaptops(page);
+  }
+});
+
+test('a problem with two rows of components fits a laptop', async ({ page }) => {
+  await page.goto('design/launch-day/');
+  await expectToFitLaptops(page);
+});
+
 test('it can be edited by touch and by keyboard, and runs without workers', { tag: '@phone' }, async ({ page }) => {
   await page.addInitScript(() => Object.assign(window, { Worker: undefined }));
   await page.setViewportSize({ width: 390, height: 750 });
