@@ -196,7 +196,7 @@ async fn fetch_from(directory: &str, slug: &str) -> Result<Lesson, String> {
     Ok(lesson)
 }
 
-/// Downloads the protocols and figures that a part of a lesson uses.
+/// Downloads the protocols, figures and other code that a part of a lesson uses.
 pub async fn fetch_code(lesson: &Lesson, scope: LessonPart) -> Result<(), String> {
     if lesson.has_screens(scope) {
         faultline_scene::fetch_screens().await.map_err(|error| error.to_string())?;
@@ -204,6 +204,9 @@ pub async fn fetch_code(lesson: &Lesson, scope: LessonPart) -> Result<(), String
     let step_count = if scope == LessonPart::FirstStep { 1 } else { lesson.steps.len() };
     if lesson.steps.iter().take(step_count).any(|step| step.design.is_some()) {
         design::load::fetch().await.map_err(|error| error.to_string())?;
+    }
+    if faultline_player::needs_replays(lesson, scope) {
+        faultline_player::fetch_replays().await.map_err(|error| error.to_string())?;
     }
     for kind in lesson.figures(scope) {
         faultline_scene::fetch_figure(kind).await.map_err(|error| error.to_string())?;

@@ -80,6 +80,18 @@ test('a step waits for its protocol to load', async ({ page, player, errors }) =
   expect((await player.status()).step).toBe(2);
 });
 
+test('the replays of attacks are fetched after the first step, and retried', async ({ page, player, errors }) => {
+  errors.allow(/replays-|ERR_FAILED/);
+  const replays = /\/replays-[0-9a-f]+\.wasm$/;
+  await page.route(replays, (route) => route.abort());
+  await player.openLesson('idempotency-keys');
+  await page.keyboard.press('Shift+ArrowRight');
+  await expect(player.notice('The next step could not be loaded')).toBeVisible();
+  await page.unroute(replays);
+  await page.keyboard.press('Shift+ArrowRight');
+  await expect.poll(async () => (await player.status()).step).toBe(2);
+});
+
 test('background chunks are retried until they load', async ({ page, player, errors }) => {
   errors.allow(/extras-|ERR_FAILED/);
   await page.route(/\/extras-[0-9a-f]+\.wasm$/, (route) => route.abort());

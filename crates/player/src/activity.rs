@@ -33,6 +33,7 @@ pub use self::repair::RepairState;
 pub use self::task::{TaskState, Win};
 use crate::context::Context;
 use crate::gestures::{Offer, message_of};
+use crate::replays::replays;
 use crate::runner::Phase;
 use crate::task::Inquiry;
 use crate::{AttemptInput, Input, PrimaryAction, Result, RunId, WatchReport};
@@ -110,8 +111,8 @@ impl Activity {
     pub(crate) fn enter(&mut self, cx: &mut Context) -> Result {
         match self {
             Activity::Dial(dial) => dial.enter(cx),
-            Activity::Repair(repair) => repair.enter(cx),
-            Activity::Design(design) => design.enter(cx),
+            Activity::Repair(repair) => (replays()?.repair.enter)(repair, cx),
+            Activity::Design(design) => (replays()?.design.enter)(design, cx),
             Activity::Task(task) => task.enter(cx),
             Activity::Playground(playground) => playground.enter(cx),
             Activity::None | Activity::Ordering(_) => cx.load_main(),
@@ -122,10 +123,10 @@ impl Activity {
     pub(crate) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
         match (self, input) {
             (Activity::Dial(dial), Input::Dial(input)) => dial.update(input, cx),
-            (Activity::Repair(repair), input) => repair.update(input, cx, timeline),
-            (Activity::Design(design), Input::Design(input)) => design.update(input, cx),
+            (Activity::Repair(repair), input) => (replays()?.repair.update)(repair, input, cx, timeline),
+            (Activity::Design(design), Input::Design(input)) => (replays()?.design.update)(design, input, cx),
             (Activity::Design(design), Input::Attempt(AttemptInput::Hint)) => {
-                design.hint(cx);
+                (replays()?.design.hint)(design, cx);
                 Ok(())
             }
             (Activity::Ordering(_), Input::Ordered) => {
@@ -166,9 +167,11 @@ impl Activity {
         match (self, cx.run_id()) {
             (Activity::Dial(dial), Some(RunId::Dial(value))) if is_first => dial.judge(value, cx, timeline),
             (Activity::Repair(repair), Some(RunId::Dial(option) | RunId::Flaw(option))) if is_first => {
-                repair.judge(option, cx)?
+                (replays()?.repair.judge)(repair, option, cx)?
             }
-            (Activity::Design(design), Some(RunId::Attack { .. })) => design.on_finish(cx, timeline),
+            (Activity::Design(design), Some(RunId::Attack { .. })) => {
+                (replays()?.design.on_finish)(design, cx, timeline)
+            }
             (activity, Some(RunId::Attempt)) => {
                 if let Some(task) = activity.task_mut() {
                     task.judge(cx, timeline);

@@ -7,6 +7,7 @@ use faultline_sim::Timeline;
 use crate::activity::{Activity, OrderingState};
 use crate::context::Context;
 use crate::prepare::prepare_step;
+use crate::replays::replays;
 use crate::runner::Phase;
 use crate::{Command, Player, Result, RunId, Transport, script};
 
@@ -58,7 +59,7 @@ pub(crate) fn start(player: &mut Player) -> Result {
     let cx = &mut player.cx;
     cx.is_demonstrating = true;
     if let (Activity::Design(design), Some(RunId::Preview)) = (&mut player.activity, cx.run_id()) {
-        design.demonstrate(false, cx);
+        (replays()?.design.demonstrate)(design, false, cx);
         return Ok(());
     }
     let step = cx.step();
@@ -111,7 +112,7 @@ pub(crate) fn play_next_run(player: &mut Player, timeline: &Timeline) -> Result 
         Some(Sequel::Order) => player.activity = Activity::Ordering(OrderingState::Revealed),
         Some(Sequel::Survivor) => {
             if let Activity::Design(design) = &mut player.activity {
-                design.demonstrate(true, &mut player.cx);
+                (replays()?.design.demonstrate)(design, true, &mut player.cx);
             }
         }
         None => restart(player)?,
@@ -139,7 +140,7 @@ fn sequel(player: &Player) -> Option<Sequel> {
 fn load_value(player: &mut Player, value: usize) -> Result {
     match &mut player.activity {
         Activity::Dial(dial) => dial.load(value, &mut player.cx),
-        Activity::Repair(repair) => repair.load(value, &mut player.cx),
+        Activity::Repair(repair) => (replays()?.repair.load)(repair, value, &mut player.cx),
         _ => Ok(()),
     }
 }

@@ -33,6 +33,7 @@ mod progress;
 mod question;
 mod reasons;
 pub mod rehearsal;
+mod replays;
 mod reservations;
 mod review;
 pub mod rule_card;
@@ -57,10 +58,11 @@ pub use progress::{
     GoalCost, LessonProgress, PROGRESS_VERSION, PredictionAnswer, Progress, QuizAnswer, SavedDesign,
 };
 pub use question::{Question, Trial};
+pub use replays::{fetch_replays, needs_replays};
 pub use review::{REVIEW_INTERVAL_DAYS, Review};
 pub use staging::still_staging;
 pub use summary_map::PlottedRun;
 pub use watcher::{WatchReport, Watcher, evaluate_along};
 
 /// The result of anything that executes a lesson's scripts.
-type Result<T = ()> = std::result::Result<T, faultline_course::runs::PrepareError>;
+type Result<T = (), E = faultline_course::runs::PrepareError> = std::result::Result<T, E>;

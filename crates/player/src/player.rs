@@ -9,6 +9,7 @@ use crate::context::Context;
 use crate::gestures::{GestureRecognizer, Intent};
 use crate::playback::Motion;
 use crate::prepare::{PreparedRun, prepare_step};
+use crate::replays::replays;
 use crate::runner::{LessonRunner, Phase, Screen};
 use crate::task::Inquiry;
 use crate::{
@@ -189,8 +190,10 @@ impl Player {
             staging.overlay.handles = self.activity.handles(&self.cx, timeline, view);
         }
         staging.overlay.held_at = self.holds_messages().then_some(view.time);
-        if let Some(design) = self.activity.design() {
-            design.annotate(&mut staging.overlay, &self.cx, timeline);
+        if let Some(design) = self.activity.design()
+            && let Ok(replays) = replays()
+        {
+            (replays.design.annotate)(design, &mut staging.overlay, &self.cx, timeline);
         }
         self.gestures.draw(&mut staging.overlay);
         staging
@@ -331,7 +334,8 @@ impl Player {
             return;
         }
         if let Activity::Design(design) = &mut self.activity
-            && design.adopt(&mut self.cx, timeline)
+            && let Ok(replays) = replays()
+            && (replays.design.adopt)(design, &mut self.cx, timeline)
         {
             return;
         }
@@ -373,10 +377,10 @@ impl Player {
                 }
             }
             (QuestionInput::AnswerQuiz { question, option }, _) => {
-                question::answer_quiz(cx, question, option)?
+                (replays()?.quiz.answer)(cx, question, option)?
             }
             (QuestionInput::RetryQuiz, _) => cx.runner.retry_quiz(),
-            (QuestionInput::ShowQuizRun(question), _) => question::show_quiz_run(cx, question)?,
+            (QuestionInput::ShowQuizRun(question), _) => (replays()?.quiz.show_run)(cx, question)?,
             (QuestionInput::ShowTrial(_), Some(RunId::Trial)) => {}
             (QuestionInput::ShowTrial(option), _) => self.trial = Trial::open(cx, option, timeline)?,
             (QuestionInput::ShowOwnRun, Some(RunId::Trial)) => {

@@ -7,9 +7,9 @@ use faultline_sim::script::FailureReason;
 use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Scenario, Script, Timeline};
 
 use crate::Watcher;
-use crate::attack::stored_runs;
 use crate::evaluate_along;
 use crate::moves::{move_keys, play_opening, replay_move};
+use crate::replays::replays;
 
 /// A run that was executed in advance, with the cursor at the learner's starting point.
 pub struct PreparedRun {
@@ -88,7 +88,7 @@ pub fn prepare_dial(
     let dial = lesson.steps.get(step)?.dial.as_ref()?;
     let dial_scene = dial.scene_at(value)?;
     if dial.repairs.is_some() {
-        let replay = crate::task::replay_attack(lesson, step, value, "");
+        let replay = replays().and_then(|it| (it.repair.replay_attack)(lesson, step, value, ""));
         return Some(replay.map(|replay| (replay.run, dial.feedback_for(value).is_none())));
     }
     Some(prepare_scene(lesson, step, &dial_scene).map(|mut run| {
@@ -178,7 +178,8 @@ pub(crate) fn alternative_runs(
             Some(prepare_dial(lesson, index, first_follow_up - 1 - run)?.map(|(run, _)| run))
         }
     });
-    scripted.chain(stored_runs(lesson, index))
+    let attacks = replays().map(|it| (it.design.stored_runs)(lesson, index));
+    scripted.chain(attacks.into_iter().flatten())
 }
 
 /// Prepares a scripted attempt at the step's goals. In a task, `script` lists the keys of the moves.

@@ -52,6 +52,7 @@ pub async fn start(request: LessonRequest) -> Result<Box<dyn LessonJob>, String>
         catalog::fetch(entry.slug).await.map_err(|error| error.to_string())?;
     }
     faultline_scene::fetch_all_figures().await.map_err(|error| error.to_string())?;
+    faultline_player::fetch_replays().await.map_err(|error| error.to_string())?;
     Ok(create_job(request, REFERENCES.get().cloned().unwrap_or_default()))
 }
 

@@ -55,6 +55,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     (
         "faultline-player",
         &[
+            "faultline-chunk",
             "faultline-i18n",
             "faultline-model",
             "faultline-sim",

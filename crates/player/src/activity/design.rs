@@ -202,7 +202,7 @@ impl DesignState {
     }
 
     /// Restores the saved design. One that has won opens at its last frame.
-    pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
+    pub(crate) fn enter(&mut self, cx: &mut Context) -> Result {
         let saved = cx.runner.saved_design().cloned().unwrap_or_default();
         for ((pick, blank), value) in self.picks.iter_mut().zip(&self.task.blanks).zip(&saved.choices) {
             *pick = blank.choices.iter().position(|choice| choice == value);
@@ -247,7 +247,7 @@ impl DesignState {
         self.showing.iter().for_each(|showing| showing.load_whole(cx));
     }
 
-    pub(super) fn update(&mut self, input: DesignInput, cx: &mut Context) -> Result {
+    pub(crate) fn update(&mut self, input: DesignInput, cx: &mut Context) -> Result {
         match input {
             DesignInput::Choose { blank, choice } => return self.choose([(blank, choice)], cx),
             DesignInput::Propose(picks) => return self.choose(picks.into_iter().enumerate(), cx),
@@ -335,7 +335,7 @@ impl DesignState {
     }
 
     /// Handles the end of a turn.
-    pub(super) fn on_finish(&mut self, cx: &mut Context, timeline: &Timeline) {
+    pub(crate) fn on_finish(&mut self, cx: &mut Context, timeline: &Timeline) {
         let Some(showing) = self.showing.as_ref().filter(|_| self.phase == DesignPhase::Watching) else {
             return;
         };
@@ -390,7 +390,7 @@ impl DesignState {
     }
 
     /// Gives the author's next hint, or else one choice of the nearest survivor.
-    pub(super) fn hint(&mut self, cx: &mut Context) {
+    pub(crate) fn hint(&mut self, cx: &mut Context) {
         if !self.has_hint() {
             return;
         }

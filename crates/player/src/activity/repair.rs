@@ -93,7 +93,7 @@ impl RepairState {
     }
 
     /// Puts the end of the learner's attack on the stage, as the problem to repair.
-    pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
+    pub(crate) fn enter(&mut self, cx: &mut Context) -> Result {
         let (run, _) = prepare_attack(&cx.lesson, cx.step_index(), winning_moves(cx))?;
         let (mut playback, mut timeline) =
             cx.plan(RunId::Preview, PreparedRun { outcome: None, notes: vec![], ..run });
@@ -111,7 +111,7 @@ impl RepairState {
         is_open.then_some(Inquiry { step: cx.step_index(), repair: Some(option), moves: vec![] })
     }
 
-    pub(super) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
+    pub(crate) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
         match input {
             Input::Dial(DialInput::Choose(option)) => {
                 self.load(option, cx)?;
@@ -187,7 +187,7 @@ impl RepairState {
     }
 
     /// Gives the verdict on a repair whose run has ended, or goes on to its counterexample.
-    pub(super) fn judge(&mut self, option: usize, cx: &mut Context) -> Result {
+    pub(crate) fn judge(&mut self, option: usize, cx: &mut Context) -> Result {
         if cx.run.as_ref().is_some_and(|run| run.ending == Ending::Continued)
             && let Some((_, run)) = self.counterexample(option, cx)?
         {

@@ -30,6 +30,7 @@ fn run_jobs() -> Result<()> {
         block_on(faultline_catalog::fetch(protocol.slug))?;
     }
     block_on(faultline_scene::fetch_all_figures())?;
+    block_on(faultline_player::fetch_replays())?;
     content::mount(&host::Files);
     while let Some(job) = host::next_job() {
         run(&job.lines().collect::<Vec<_>>())?;
