@@ -289,7 +289,7 @@ mod tests {
         let (needs, bounds) = (FigureNeeds::new(FigureKind::Intervals), rect(0.0, 0.0, 800.0, 280.0));
         // Between events, the intervals move along with the true time.
         for now in [30_000, 45_000] {
-            let pen = Plot::new(&intervals, STYLES[0].1, &needs, bounds, now).draw();
+            let pen = Plot::new(&intervals, STYLES[0], &needs, bounds, now).draw();
             let item = Item::decoration(Key::Plot, "", bounds, pen);
             let hues: Vec<_> =
                 item.marks.iter().filter(|it| it.class == "copy").filter_map(|it| it.hue).collect();
