@@ -11,6 +11,15 @@
   };
   const theme = readStorage('faultline-theme');
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
+  // src/ui/layout.rs takes these classes over.
+  for (const [name, query] of [
+    ['compact', '(width < 700px), (height < 620px), (width < 1200px) and (height < 700px), (width < 1100px) and (height >= 1000px)'],
+    ['one-column', '(width < 700px) and (height >= 480px), (width < 560px)'],
+  ]) {
+    const media = matchMedia(query);
+    root.classList.toggle(name, media.matches);
+    media.onchange = () => root.matches('.first') && root.classList.toggle(name, media.matches);
+  }
 
   const slug = root.dataset.page.split(':')[1];
   const hasProgress = () => {
@@ -45,12 +54,15 @@
       button.setAttribute('aria-pressed', 'true');
       for (const answer of prerendered.querySelectorAll('.answer')) answer.disabled = true;
     }
-    prerendered.querySelector('.lesson-foot').innerHTML = '<p class="go soft starting" role="status">Starting…</p>';
+    const footer = prerendered.querySelector('.lesson-foot');
+    footer.className = 'lesson-foot loading';
+    footer.innerHTML = '<p class="go soft starting" role="status">Starting…</p>';
   });
   // A script failed to load or threw. This also covers network failures that keep failure.js from loading.
   addEventListener('error', ({ target }) => {
     const footer = (target === window || target instanceof HTMLScriptElement) && document.querySelector('#first .lesson-foot');
     if (!footer) return;
+    footer.className = 'lesson-foot';
     footer.innerHTML = '<p role="alert">The lesson couldn’t be loaded. <a>Try again</a></p>';
     // An empty href would resolve to the document's base URL, which is the home page.
     footer.querySelector('a').href = location.href;

@@ -85,6 +85,7 @@ chunk! {
 #[component]
 pub fn Page(url: PageUrl) -> impl IntoView {
     apply_theme(url.theme);
+    PageLayout::provide();
     match url.page.clone() {
         PageKind::Home => lazy(tr!("The page"), move || load_home(url.clone())),
         PageKind::Lesson(slug) | PageKind::Puzzle(slug) => view! { <lesson::LessonPage url slug/> },

@@ -57,6 +57,8 @@ pub fn start_session(url: &PageUrl) {
     checks::provide();
     url.apply();
     keep_presenting();
+    let (mode, layout) = (use_view_mode(), use_page_layout());
+    effect(move |_| layout.has_slides.set(mode.is_presenting()));
     Exchange::provide(&url.page);
     session::start_clock();
     prefetch();

@@ -10,6 +10,7 @@
 
 mod browser;
 mod control_flow;
+mod layout;
 mod notices;
 pub mod plot;
 pub mod prerender;
@@ -28,6 +29,7 @@ pub use leptos::prelude::{
 
 pub use self::browser::*;
 pub use self::control_flow::*;
+pub use self::layout::*;
 pub use self::notices::*;
 pub use self::signal::*;
 pub use self::tag::*;

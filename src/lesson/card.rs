@@ -10,6 +10,11 @@ use crate::session::use_view_mode;
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
+/// Returns `true` if a phone needs two columns for this many options.
+pub fn are_many(options: usize) -> bool {
+    options > 4
+}
+
 /// A question that can be answered once, after which the correct and the chosen answer are marked and explained.
 #[component]
 pub fn Choices(
@@ -52,7 +57,7 @@ pub fn Choices(
         }
     };
     view! {
-        <div class="answers" role="group" aria-labelledby=id>
+        <div class="answers" class:many=are_many(options.len()) role="group" aria-labelledby=id>
             <p class="question" id=id>{line(&question)}</p>
             {options.into_iter().enumerate().map(option).collect_view()}
         </div>

@@ -1,4 +1,4 @@
-//! Shows a step's text one card at a time on a phone.
+//! Shows a step's text one card at a time on a phone, in an embed, and wherever else the page is compact.
 //!
 //! The whole text is always rendered. The pane names the parts on the visible card, and `style/phone.css` hides the rest.
 
@@ -9,24 +9,24 @@ use faultline_player::runner::{LessonRunner, Screen};
 use leptos::ev::MouseEvent;
 use leptos::html::Div;
 
+use super::goals::latest_news;
 use super::player::LessonPlayer;
 use super::rule_card::LiveRules;
-use super::scroll::scroll_to_top;
+use super::scroll::{overflows, scroll_to_top};
 use crate::ui::widgets::{Icon, focus_on, hand_off_focus};
 use crate::ui::*;
 
-/// The windows that show one card at a time. Keep in sync with `style/phone.css`.
-const PHONE_QUERY: &str = "(max-width: 699px), (max-height: 479px)";
-
 /// Returns the element that holds the visible card, or `None` if the whole text is shown at once.
 pub fn card_element() -> Option<web_sys::Element> {
-    window().match_media(PHONE_QUERY).ok()?.filter(web_sys::MediaQueryList::matches)?;
-    document().query_selector(":not(#first) > .plain [data-card] > .lesson-page").ok()?
+    document().query_selector(".compact :not(#first) > .plain [data-card] > .lesson-page").ok()?
 }
 
-/// The learner's place among the cards of the current step.
-#[derive(Clone, Copy)]
-pub struct Pager {
+handle! {
+    /// The learner's place among the cards of the current step.
+    Pager of PagerState
+}
+
+pub struct PagerState {
     player: LessonPlayer,
     deck: Memo<Deck>,
     /// The cards that have overflowed in this step.
@@ -37,6 +37,10 @@ pub struct Pager {
     index: Memo<usize>,
     /// Whether the text is shown as cards.
     is_active: RwSignal<bool>,
+    /// Whether the step has a rule card beside its text.
+    pub has_rules: RwSignal<bool>,
+    /// Whether the learner has opened the folded rule card.
+    pub shows_rules: RwSignal<bool>,
     pane: NodeRef<Div>,
 }
 
@@ -50,7 +54,18 @@ impl Pager {
             deck.cards.iter().position(|card| Some(card.kind) == kind).unwrap_or(deck.current)
         });
         let (is_active, pane) = (RwSignal::new(false), NodeRef::new());
-        let pager = Pager { player, deck, crowded, turned_to, index, is_active, pane };
+        let (has_rules, shows_rules) = (RwSignal::new(false), RwSignal::new(false));
+        let pager = Pager::from_signals(PagerState {
+            player,
+            deck,
+            crowded,
+            turned_to,
+            index,
+            is_active,
+            has_rules,
+            shows_rules,
+            pane,
+        });
         pager.follow_player();
         pager.keep_fitted();
         provide_context(pager);
@@ -59,7 +74,7 @@ impl Pager {
 
     /// Opens each step at its introduction, and turns to the current card when the learner acts or gets a result.
     fn follow_player(self) {
-        let Pager { player, deck, .. } = self;
+        let PagerState { player, deck, .. } = *self;
         let news = Memo::new(move |_| {
             let current = deck.with(|deck| deck.cards[deck.current]);
             let has_acted = player.test(Player::has_acted);
@@ -115,9 +130,7 @@ impl Pager {
             }
             let (card, element) = (untrack(|| self.card()), card_element());
             self.is_active.set_if_changed(element.is_some());
-            if !card.context.is_empty()
-                && element.is_some_and(|it| it.scroll_height() > it.client_height() + 1)
-            {
+            if !card.context.is_empty() && element.is_some_and(|it| overflows(&it)) {
                 self.crowded.update(|crowded| crowded.push(card.kind));
             }
         });
@@ -131,6 +144,11 @@ impl Pager {
     /// Returns `true` if this card is shown, and the others are hidden. Reactive.
     pub fn shows(self, kind: CardKind) -> bool {
         self.is_active.get() && self.card().kind == kind
+    }
+
+    /// Returns `true` if there is no other card to turn to. Reactive.
+    pub fn has_one_card(self) -> bool {
+        self.deck.read().cards.len() == 1
     }
 
     pub fn turn_to(self, kind: CardKind) {
@@ -179,7 +197,11 @@ impl Pager {
 
     /// Renders the pane, which is a region named `label`, around a step's text and footer.
     pub fn pane(self, label: &'static str, text: View, footer: View) -> View {
-        let Pager { player, pane, .. } = self;
+        let PagerState { player, pane, has_rules, shows_rules, .. } = *self;
+        let layout = use_page_layout();
+        effect(move |_| layout.has_bar.set(true));
+        on_cleanup(move || layout.has_bar.set(false));
+        let is_design = Memo::new(move |_| player.read(|it| it.activity().design().is_some()));
         let is_step = move || player.with(LessonRunner::screen) != Screen::End;
         let card = Memo::new(move |_| is_step().then(|| self.card()));
         let parts = move || {
@@ -194,7 +216,9 @@ impl Pager {
         let keep_card = move |_: MouseEvent| self.turn_to(untrack(|| self.card()).kind);
         view! {
             <section
-                class="lesson" class:behind=is_behind aria-label=label data-phase=phase data-chart=has_chart
+                class="lesson" class:behind=is_behind class:has-rules=has_rules class:shows-rules=shows_rules class:designing=is_design
+                class:has-transport=layout.has_transport class:under-transport=layout.is_transport_unfolded
+                aria-label=label data-phase=phase data-chart=has_chart data-news=move || player.read(latest_news)
                 data-card=move || card.get().map(|card| card.kind.as_str()) data-parts=parts node_ref=pane
                 on:click:capture=keep_card
             >

@@ -11,12 +11,14 @@ use faultline_player::activity::{DesignPhase, DesignState};
 use faultline_player::rule_card::Row;
 use faultline_player::{DesignAction, DesignInput};
 use gloo_timers::callback::Timeout;
+use leptos::html::Div;
 use wasm_bindgen::JsCast;
 
 use super::goals::checklist;
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::rule_card::{Marks, rule_list};
+use super::scroll::use_fold;
 use crate::session::{use_playback, use_run, use_stage_setup};
 use crate::ui::widgets::{Icon, LazyPane, lazy};
 use crate::ui::*;
@@ -76,13 +78,18 @@ fn pane(player: LessonPlayer) -> Option<View> {
         let container: web_sys::Element = setup.chart_slot().get()?.into();
         Some(view! { <Portal mount=container>{turns(player, is_automatic)}</Portal> })
     };
+    let (draft, is_open) = (NodeRef::<Div>::new(), RwSignal::new(false));
+    let is_folded = use_fold(draft, ".lesson-page");
     Some(view! {
-        <div class="draft" class:drafting=is_drafting class:asking=is_asking class:survived=has_survived>
+        <div
+            class="draft" class:drafting=is_drafting class:asking=is_asking class:survived=has_survived
+            class:folded=is_folded class:open=is_open node_ref=draft
+        >
             <div class="draft-aims">{aims}</div>
             {card(player, task, is_asking)}
             {search::view(player)}
             {remark}
-            {unfold_button()}
+            {unfold_button(is_open)}
             {turns(player, is_automatic)}
             {below_stage}
         </div>
@@ -102,9 +109,8 @@ fn autoplay(player: LessonPlayer, phase: Memo<Option<DesignPhase>>) -> RwSignal<
     is_on
 }
 
-/// Renders the button with which a phone also shows the lines that have no blank.
-fn unfold_button() -> View {
-    let is_open = RwSignal::new(false);
+/// Renders the button with which a folded card also shows the lines that have no blank.
+fn unfold_button(is_open: RwSignal<bool>) -> View {
     let expanded = move || is_open.get().to_string();
     let toggle = move |_| is_open.update(|it| *it = !*it);
     view! { <button type="button" class="draft-unfold" aria-expanded=expanded on:click=toggle>{tr!("All rules")}</button> }

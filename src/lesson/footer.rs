@@ -61,7 +61,7 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
             hand_off_focus(&event, ".lesson-foot", "#go:not([hidden]), .btn");
             player.send(input.clone());
         };
-        view! { <button type="button" class="btn quiet" disabled=disabled on:click=press>{icon.view()}{label}</button> }
+        view! { <button type="button" class="btn quiet aid" disabled=disabled on:click=press>{icon.view()}{label}</button> }
     };
     // A task that was solved on an earlier visit can still be played.
     let can_undo = Memo::new(move |_| {
@@ -92,12 +92,14 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
         (design_phase.get() == Some(DesignPhase::Watching))
             .then(|| aid(Icon::End, design::label(action), DesignInput::Press(action).into(), false))
     };
+    let has_no_main = move || text.read().is_none();
+    let has_only_skip = move || can_skip.get() && has_no_main() && pager.has_one_card() && !has_hint.get();
     view! {
-        <div class="lesson-foot">
+        <div class="lesson-foot" class:no-main=has_no_main class:only-skip=has_only_skip>
             {pager.buttons()}
             <button
                 type="button" id="go" class="go" class:soft=is_soft class:stuck=is_stuck
-                hidden=move || text.read().is_none() on:click=press
+                hidden=has_no_main on:click=press
             >
                 {text}
                 {move || player.is_celebrating.get().then(confetti)}
@@ -109,7 +111,7 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
             {move || can_attack.get().then(|| aid(Icon::Restart, tr!("Attack it anyway"), DialInput::AttackRepair.into(), false))}
             {skip_attack}
             {move || can_skip.get().then(|| view! {
-                <button type="button" class="btn quiet" on:click=move |_| player.next()>{tr!("Skip")}</button>
+                <button type="button" class="btn quiet skip" on:click=move |_| player.next()>{tr!("Skip")}</button>
             })}
         </div>
     }

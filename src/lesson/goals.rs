@@ -34,7 +34,8 @@ pub fn Goals(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> impl
             let hints = hints
                 .iter()
                 .take(hint_count.get())
-                .map(|hint| view! { <li>{line(hint)}</li> })
+                .zip(1..)
+.map(|(hint, number)| view! { <li class:earlier={number < hint_count.get()}>{line(hint)}</li> })
                 .collect_view();
             (hint_count.get() > 0).then(|| view! { <ul class="hints" role="list">{hints}</ul> })
         };
@@ -107,16 +108,7 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
         })
     });
     let dead_end = Memo::new(move |_| player.read(|it| it.task()?.dead_end().map(str::to_owned)));
-    let remark = Memo::new(move |_| {
-        player.read(|it| {
-            let (task, runner) = (it.task()?, it.runner());
-            if task.is_past_win() {
-                return Some(tr!("You’re playing on. The text is about your win.").to_owned());
-            }
-            let remark = task.hints().warning(runner).map(str::to_owned).or_else(|| task.win_summary(runner));
-            remark.or_else(|| Some(tr!("Try this: {step}", step = task.hinted_move()?.label)))
-        })
-    });
+    let remark = Memo::new(move |_| player.read(task_remark));
     let budget = move || {
         let faults = budget.get().filter(|faults| !faults.is_empty())?.into_iter();
         let faults =
@@ -138,6 +130,27 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
         })
     };
     view! { {budget} {dead_end} {move || remark.get().map(|text| view! { <p class="lesson-then task-remark">{text}</p> })} }
+}
+
+fn task_remark(player: &Player) -> Option<String> {
+    let (task, runner) = (player.task()?, player.runner());
+    if task.is_past_win() {
+        return Some(tr!("You’re playing on. The text is about your win.").to_owned());
+    }
+    let remark = task.hints().warning(runner).map(str::to_owned).or_else(|| task.win_summary(runner));
+    remark.or_else(|| Some(tr!("Try this: {step}", step = task.hinted_move()?.label)))
+}
+
+/// Returns the style sheet's name for the latest text under a task's goal. A card has no room for earlier ones.
+pub fn latest_news(player: &Player) -> Option<&'static str> {
+    let (task, runner) = (player.task()?, player.runner());
+    if task.dead_end().is_some() {
+        Some("dead-end")
+    } else if task.feedback().is_some() || task_remark(player).is_some() {
+        Some("remark")
+    } else {
+        runner.current_step()?.goals.iter().any(|goal| runner.revealed_hints(&goal.id) > 0).then_some("hint")
+    }
 }
 
 /// The feedback on a failed attempt or dial value.

@@ -7,6 +7,7 @@ use faultline_player::activity::DialState;
 use faultline_player::runner::Screen;
 use faultline_player::{DialInput, Navigation};
 
+use super::card::are_many;
 use super::deck::Pager;
 use super::player::LessonPlayer;
 use super::postmortem::{lesson_links, source_link};
@@ -85,6 +86,7 @@ fn replay(player: LessonPlayer) -> View {
 fn variant_buttons(player: LessonPlayer, dial: &Dial) -> View {
     let button = |(index, name): (usize, String)| {
         let chosen = move || player.dial(DialState::value) == Some(index);
+        let is_original = index == 0;
         view! {
             <button
                 type="button" class="answer" class:mine=chosen aria-pressed=move || chosen().to_string()
@@ -94,13 +96,13 @@ fn variant_buttons(player: LessonPlayer, dial: &Dial) -> View {
             >
                 {name}
             </button>
-            <ChoiceFeedback player index/>
+            <ChoiceFeedback player index is_original/>
         }
     };
     let mut buttons = dial.values.iter().map(|value| value.label.clone()).enumerate().map(button);
     let original = buttons.next();
     view! {
-        <div class="answers" role="group" aria-label=tr!("The run")>
+        <div class="answers" class:many=are_many(dial.values.len()) role="group" aria-label=tr!("The run")>
             {original}
             <p class="question">{dial.label.clone()}</p>
             {buttons.collect_view()}

@@ -19,12 +19,12 @@ const MAX_SEGMENTS: usize = 3;
 #[component]
 pub fn PlaygroundPane(player: LessonPlayer, dares: Vec<Goal>, controls: Vec<Control>) -> impl IntoView {
     let heading = if player.lesson().is_outage() { tr!("Goals") } else { tr!("Dares") };
-    let has_dares = !dares.is_empty();
+    let count = dares.len();
     let dares = dares.into_iter().enumerate().map(|(index, goal)| dare(player, index, goal)).collect_view();
     let controls =
         controls.into_iter().enumerate().map(|(index, it)| control(player, index, it)).collect_view();
     view! {
-        <ul class="dares" role="list" aria-label=heading hidden=!has_dares>{dares}</ul>
+        <ul class="dares" role="list" aria-label=heading hidden={count == 0} style=format!("--rows:{count}")>{dares}</ul>
         <div class="controls">{controls}</div>
     }
 }
@@ -41,7 +41,7 @@ fn dare(player: LessonPlayer, index: usize, goal: Goal) -> View {
             .then(|| if is_met.get() { explanation(player, &goal) } else { progress(player, index, &goal) })
     };
     view! {
-        <li class:met=is_met class:earned=move || is_met.get() && !was_met class:current=is_current>
+        <li class:met=is_met class:earned=move || is_met.get() && !was_met class:current=is_current style=format!("--row:{index}")>
             <button
                 type="button" class="goal-text" aria-expanded=move || if is_current.get() { "true" } else { "false" }
                 aria-label=move || if is_met.get() { tr!("{goal}: done", goal = name) } else { name.clone() }
@@ -87,7 +87,11 @@ fn progress(player: LessonPlayer, index: usize, goal: &Goal) -> View {
             hints.iter().take(hint_count.get()).next_back().map(|hint| view! { <p>{line(hint)}</p> })
         }
     };
-    view! { {button} <Checklist player goal=index conditions/> {advice} }
+    let has_advice = move || asks_for_reset.get() || near_miss.read().is_some() || hint_count.get() > 0;
+    view! {
+        {button}
+        <div class="dare-progress" class:has-advice=has_advice><Checklist player goal=index conditions/>{advice}</div>
+    }
 }
 
 /// The explanation of a dare that is met. The run has moved on, so it's marked as being about the past.

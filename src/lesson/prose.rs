@@ -80,5 +80,5 @@ fn defined_term(text: &str, definition: &str) -> View {
 
 /// Renders the feedback on a wrong answer. Placed right after that answer's button, it's drawn attached to it.
 pub fn correction(feedback: &[Inline]) -> View {
-    view! { <p class="lesson-said"><b>{tr!("Not quite.")}</b>" "{line(feedback)}</p> }
+    view! { <p class="lesson-said correction"><b>{tr!("Not quite.")}</b>" "{line(feedback)}</p> }
 }

@@ -10,6 +10,7 @@ use web_sys::HtmlElement;
 
 use super::deck::Pager;
 use super::player::LessonPlayer;
+use super::scroll::use_fold;
 use crate::session::{use_playback, use_run};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
@@ -71,8 +72,10 @@ fn item(Row { line, change }: Row, marks: Marks, blank: Option<View>) -> View {
     let (is_guilty, is_featured) = (is_marked(marks.guilty), is_marked(marks.featured));
     let current = move || marks.lit.with(|lit| lit.contains(&id)).then_some("true");
     let has_blank = blank.is_some();
+    let is_replaced =
+        matches!(&change, Some(Change::Replaced(old)) if !choice.starts_with(&format!("{old} ")));
     let words = blank.unwrap_or_else(|| match change.clone() {
-        Some(Change::Replaced(old)) if choice.starts_with(&format!("{old} ")) => {
+        Some(Change::Replaced(old)) if !is_replaced => {
             let addition = choice[old.len()..].to_owned();
             view! { <b>{old}</b><ins>{addition}</ins> }
         }
@@ -89,7 +92,7 @@ fn item(Row { line, change }: Row, marks: Marks, blank: Option<View>) -> View {
     view! {
         <li
             class:indent=indent class:has-blank=has_blank class:guilty=is_guilty class:featured=is_featured
-            data-role=role aria-current=current
+            class:replaced=is_replaced data-role=role aria-current=current
         >
             {text}
         </li>
@@ -110,7 +113,7 @@ pub fn LiveRules(player: LessonPlayer, pager: Option<Pager>) -> impl IntoView {
     }
 }
 
-/// Renders a card that follows the run on the stage. Where room is short, the style sheet folds it to one line.
+/// Renders a card that follows the run on the stage. Where room is short, it folds to one line.
 fn dock(player: LessonPlayer, pager: Option<Pager>, card: StepCard) -> View {
     let run = use_run();
     let rows = Memo::new(move |_| {
@@ -132,7 +135,12 @@ fn dock(player: LessonPlayer, pager: Option<Pager>, card: StepCard) -> View {
         }
     });
 
-    let is_open = RwSignal::new(false);
+    if let Some(pager) = pager {
+        effect(move |_| pager.has_rules.set_if_changed(!rows.read().is_empty()));
+        on_cleanup(move || pager.has_rules.set_if_changed(false));
+    }
+    let is_folded = use_fold(pane, ".rule-dock > div");
+    let is_open = pager.map_or_else(|| RwSignal::new(false), |pager| pager.shows_rules);
     // The open card takes the place of the text, so it closes when there is something else to read.
     let text = Memo::new(move |_| (pager.map(|pager| pager.card().kind), player.read(Player::feedback)));
     effect(move |_| {
@@ -145,7 +153,7 @@ fn dock(player: LessonPlayer, pager: Option<Pager>, card: StepCard) -> View {
         pager.into_iter().for_each(Pager::refit);
     };
     view! {
-        <div class="rule-dock" class:open=is_open hidden=move || rows.read().is_empty()>
+        <div class="rule-dock" class:folded=is_folded class:open=is_open hidden=move || rows.read().is_empty()>
             <button type="button" aria-expanded=move || is_open.get().to_string() on:click=toggle>
                 {tr!("Rules")}{Icon::Forward.view()}
             </button>

@@ -1,9 +1,11 @@
 //! Scrolling and focus in the lesson pane.
 
-use leptos::ev::MouseEvent;
+use leptos::ev::{MouseEvent, resize};
+use leptos::html::Div;
 use wasm_bindgen::JsCast;
 
 use super::deck::card_element;
+use crate::session::use_view_mode;
 use crate::ui::widgets::{focus_on, reveal_element};
 use crate::ui::*;
 
@@ -19,6 +21,33 @@ pub fn scroll_to_top() {
     if let Ok(Some(page)) = document().query_selector(".lesson-page") {
         page.set_scroll_top(0);
     }
+}
+
+/// Returns `true` if the element has to scroll. One pixel may be a rounding error.
+pub fn overflows(element: &web_sys::Element) -> bool {
+    element.scroll_height() > element.client_height() + 1
+}
+
+/// Returns whether a rule card has to fold, because the closest `scroller` around `card` has overflowed. The card
+/// stays folded until the window is resized, so that it doesn't open and close as the text changes.
+pub fn use_fold(card: NodeRef<Div>, scroller: &'static str) -> RwSignal<bool> {
+    let (is_folded, size, mode) = (RwSignal::new(false), use_element_size(card), use_view_mode());
+    on_window(resize, move |_| is_folded.set(false));
+    effect(move |_| {
+        size.height.track();
+        if mode.shows_details() || mode.is_presenting() {
+            is_folded.set_if_changed(false);
+        } else if let Some(card) = card.get().filter(|_| !is_folded.get()) {
+            request_animation_frame(move || {
+                if card_element().is_none()
+                    && card.closest(scroller).ok().flatten().is_some_and(|it| overflows(&it))
+                {
+                    is_folded.set(true);
+                }
+            });
+        }
+    });
+    is_folded
 }
 
 /// Brings the latest goal, caption, feedback or explanation into view in a short window. A phone turns to its card instead.

@@ -8,7 +8,7 @@ use faultline_player::DialInput;
 use faultline_player::activity::DialState;
 use faultline_player::runner::{LessonRunner, Phase};
 
-use super::card::Belief;
+use super::card::{Belief, are_many};
 use super::chart::LiveChart;
 use super::design;
 use super::goals::{AttemptFeedback, Goals, SliderAims, TaskStatus};
@@ -187,7 +187,7 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
             {move || (is_revealed.get() && mine() && !right).then(|| correction(&feedback))}
         }
     };
-    let is_short = prediction.has_short_options();
+    let (is_short, has_many) = (prediction.has_short_options(), are_many(prediction.options.len()));
     let options = prediction.options.into_iter().enumerate().map(option).collect_view();
     // The workbench offers the answer's own run.
     let belief = move || {
@@ -196,7 +196,7 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
         Some(lazy(tr!("The answer"), move || show_belief(player, choice.clone(), index)))
     };
     view! {
-        <div class="answers asked" class:short=is_short role="group" aria-labelledby="question">
+        <div class="answers asked" class:short=is_short class:many=has_many role="group" aria-labelledby="question">
             <p class="question" id="question">{line(&prediction.question)}</p>
             {options}
         </div>
@@ -222,7 +222,7 @@ pub fn DialControl(player: LessonPlayer, dial: Dial, phase: Memo<Phase>) -> impl
     let none = (!no_solution_label.is_empty()).then(|| {
         view! {
             <button
-                type="button" class="answer" class:right=move || !open() disabled=move || !open()
+                type="button" class="answer" class:below-slider=!buttons class:right=move || !open() disabled=move || !open()
                 on:click=move |event| {
                     focus_primary_button(&event);
                     player.send(DialInput::ChooseNone);
@@ -233,10 +233,15 @@ pub fn DialControl(player: LessonPlayer, dial: Dial, phase: Memo<Phase>) -> impl
         }
     });
     if buttons {
+        let has_none = none.is_some();
+        let has_many = are_many(count + usize::from(has_none));
         let buttons = labels.get_value().into_iter().enumerate();
         let buttons = buttons.map(|(index, text)| view! { <ChoiceButton player index text/> }).collect_view();
         return view! {
-            <div class="answers" class:short=short role="group" aria-labelledby="question">
+            <div
+                class="answers" class:short=short class:many=has_many class:none-chosen=move || has_none && !open()
+                role="group" aria-labelledby="question"
+            >
                 <p class="question" id="question">{label}</p>
                 {buttons}
                 {none}
@@ -330,10 +335,26 @@ fn ChoiceButton(player: LessonPlayer, index: usize, text: String) -> impl IntoVi
 /// The feedback on an option that has failed. It stays when the learner tries another, so that the options below
 /// it don't move.
 #[component]
-pub fn ChoiceFeedback(player: LessonPlayer, index: usize) -> impl IntoView {
+pub fn ChoiceFeedback(
+    player: LessonPlayer,
+    index: usize,
+    /// Whether the option is an incident's original run, whose feedback a phone shows among the options.
+    #[prop(optional)]
+    is_original: bool,
+) -> impl IntoView {
     let feedback = Memo::new(move |_| player.read(|it| it.dial_feedback(index)));
-    move || match feedback.get()? {
-        (feedback, true) => Some(view! { <p class="lesson-said">{line(&feedback)}</p> }),
-        (feedback, false) => Some(correction(&feedback)),
+    let state = Memo::new(move |_| player.dial(|dial| Some((dial.mark(index), dial.value() == Some(index)))));
+    move || {
+        let (feedback, has_verdict) = feedback.get()?;
+        let (mark, is_chosen) = state.get().unwrap_or_default();
+        let verdict = (!has_verdict).then(|| view! { <b>{tr!("Not quite.")}</b>" " });
+        Some(view! {
+            <p
+                class="lesson-said" class:confirmation={mark == Some(true)} class:correction={mark == Some(false)}
+                class:earlier=!is_chosen class:original=is_original
+            >
+                {verdict}{line(&feedback)}
+            </p>
+        })
     }
 }

@@ -218,7 +218,7 @@ fn render(prepared: &Prepared, url: &PageUrl) -> View {
     };
     let more: LazyPane = Rc::new(move || {
         view! {
-            <p class="sandbox-links">
+            <p class="sandbox-links" class:modified=move || !has_dares.get()>
                 {move || (!has_dares.get()).then(|| view! {
                     <button type="button" class="btn" on:click=back>{tr!("Back to the playground")}</button>
                 })}

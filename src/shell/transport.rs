@@ -23,7 +23,7 @@ pub fn CompactTransport(
 ) -> impl IntoView {
     let (run, navigator, playback) = (use_run(), use_navigator(), use_playback());
     let (mode, controller, setup) = (use_view_mode(), use_controller(), use_stage_setup());
-    let current_lesson = use_current_lesson();
+    let (current_lesson, layout) = (use_current_lesson(), use_page_layout());
     // Once shown, the controls stay for the rest of the step, even if its run is rewound or replaced.
     let shown = Memo::new(move |previous: Option<&(_, bool)>| {
         let screen = current_lesson.screen();
@@ -33,9 +33,10 @@ pub fn CompactTransport(
         (screen, always || is_live || has_run || previous == Some(&(screen, true)))
     });
     let is_idle = move || !shown.get().1 || !always && setup.config().show_ordering;
+    effect(move |_| layout.has_transport.set_if_changed(!is_idle()));
     let play_label = move || if playback.is_playing() { tr!("Pause") } else { tr!("Play") };
     // On a phone, only Play shows until the learner pauses. The rest then covers the footer until the lesson goes on.
-    let is_unfolded = RwSignal::new(false);
+    let is_unfolded = layout.is_transport_unfolded;
     let place = Memo::new(move |_| current_lesson.status().map(|lesson| (lesson.step, lesson.phase)));
     effect(move |_| {
         place.track();
@@ -80,7 +81,7 @@ pub fn CompactTransport(
         (setup.config().awaits_move || setup.staging().overlay.held_at.is_some()) && !playback.is_playing()
     });
     view! {
-        <div class="thin" class:idle=is_idle class:unfolded=is_unfolded role="group" aria-label=tr!("Transport")>
+        <div class="thin" class:in-bar=layout.has_bar class:idle=is_idle class:unfolded=is_unfolded role="group" aria-label=tr!("Transport")>
             <button type="button" class="thin-box" aria-label=tr!("Replay") on:click=replay>
                 {Icon::Restart.view()}<span>{tr!("Replay")}</span>
             </button>

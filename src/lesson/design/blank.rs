@@ -5,8 +5,11 @@ use faultline_player::DesignInput;
 use leptos::ev::KeyboardEvent;
 
 use crate::lesson::player::LessonPlayer;
-use crate::ui::widgets::focus_on;
+use crate::ui::widgets::{focus_on, reveal};
 use crate::ui::*;
+
+/// The height of a choice with its share of the menu's padding, in pixels.
+const CHOICE_HEIGHT: f64 = 54.0;
 
 #[derive(Clone, Copy)]
 pub struct Blank {
@@ -32,7 +35,10 @@ impl Blank {
             true => player.send(DesignInput::Accuse(index)),
             false => {
                 open.set(Some(index));
-                request_animation_frame(move || focus_choice(pick.unwrap_or(0)));
+                request_animation_frame(move || {
+                    reveal(".blank-choices");
+                    focus_choice(pick.unwrap_or(0));
+                });
             }
         };
         view! {
@@ -69,10 +75,20 @@ impl Blank {
             view! { <button type="button" role="menuitemradio" aria-checked=checked on:click=choose on:keydown=on_key>{words}</button> }
         };
         let items = choices.iter().cloned().enumerate().map(item).collect_view();
+        let opens_upward = self.opens_upward(count).unwrap_or(false);
         view! {
             <div class="blank-backdrop" on:click=move |_| self.close()></div>
-            <div class="blank-choices" role="menu" aria-label=heading>{items}</div>
+            <div class="blank-choices" class:upward=opens_upward role="menu" aria-label=heading>{items}</div>
         }
+    }
+
+    /// Returns `true` if `count` choices don't fit below the blank's line, and there is more room above it.
+    fn opens_upward(self, count: usize) -> Option<bool> {
+        let button = document().get_element_by_id(&format!("blank-{}", self.index))?;
+        let bounds = |selector| Some(button.closest(selector).ok()??.get_bounding_client_rect());
+        let (line, page) = (bounds("li")?, bounds(".lesson-page")?);
+        let (above, below) = (line.top() - page.top(), page.bottom() - line.bottom());
+        Some(below < count as f64 * CHOICE_HEIGHT && above > below)
     }
 
     fn close(self) {
