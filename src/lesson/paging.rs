@@ -2,6 +2,8 @@
 
 use faultline_player::runner::{LessonRunner, Screen};
 use faultline_player::{Navigation, PrimaryAction, demonstration};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
 
 use super::player::LessonPlayer;
 use crate::session::StepDirection;
@@ -15,10 +17,10 @@ pub fn turn_demonstration(player: LessonPlayer, direction: StepDirection) -> boo
     })
 }
 
-/// Scrolls the text or, at its end, goes to the adjacent run or step. Unlike a presentation, this never answers
+/// Scrolls the text or, at its end, goes to the adjacent card, run or step. Unlike a presentation, this never answers
 /// for the learner. Returns `false` at either end of the lesson.
 pub fn turn_lesson(player: LessonPlayer, direction: StepDirection) -> bool {
-    if scroll_text(direction) {
+    if scroll_text(direction) || direction == StepDirection::Next && turn_card() {
         return true;
     }
     match (direction, player.with(LessonRunner::screen), player.primary_action()) {
@@ -32,6 +34,12 @@ pub fn turn_lesson(player: LessonPlayer, direction: StepDirection) -> bool {
         _ => player.next(),
     }
     true
+}
+
+/// Turns toward the card that goes with the run on the stage. Returns `false` if it's already showing.
+fn turn_card() -> bool {
+    let button = document().query_selector(".behind .turn.forward, .behind #go").ok().flatten();
+    button.as_ref().and_then(JsCast::dyn_ref).map(HtmlElement::click).is_some()
 }
 
 /// Scrolls the text by most of its height. Returns `false` if it's already at that end.

@@ -1,15 +1,13 @@
 //! The page shown in an iframe: a whole lesson, a single step without its text, or a protocol sandbox.
 
 mod deck;
-mod height;
+mod footer;
 
 use std::rc::Rc;
 
 use faultline_catalog as catalog;
 use faultline_chunk::chunk;
 use faultline_course::find_lesson;
-use faultline_player::runner::Screen;
-use height::EmbedContent;
 use leptos::ev::WheelEvent;
 use leptos::html::Div;
 
@@ -19,10 +17,7 @@ use crate::lesson::{EmbeddedLessonPane, LessonStage};
 use crate::platform::lab::EMBED_SLUG;
 use crate::platform::page_url::{Controls, EmbedView, PageUrl};
 use crate::platform::progress::ProgressStore;
-use crate::session::{
-    Feature, use_current_lesson, use_navigator, use_playback, use_restrictions, use_run, use_stage_setup,
-    use_view_mode,
-};
+use crate::session::{Feature, use_navigator, use_playback, use_run, use_stage_setup, use_view_mode};
 use crate::shell::{CompactTransport, keys, present};
 use crate::ui::widgets::{LazyPane, PaneFuture, lazy, lazy_from};
 use crate::ui::*;
@@ -34,6 +29,32 @@ use crate::{api, shell};
 /// The path prefix of sandbox embeds.
 const SANDBOX_PREFIX: &str = "free/";
 
+/// The contents of an embed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum EmbedContent {
+    /// The whole lesson.
+    Lesson,
+    /// Only the stage or only the space-time diagram.
+    SingleView,
+    /// The stage with the space-time diagram below it.
+    Both,
+}
+
+impl EmbedContent {
+    /// Returns the height to ask the host page for, in pixels. It depends only on the width, so the page doesn't
+    /// jump between steps. It's 0 until the embed has a width.
+    fn height(self, width: f64) -> f64 {
+        match self {
+            _ if width == 0.0 => 0.0,
+            // The phone's layout needs a phone's height.
+            EmbedContent::Lesson if width < 600.0 => 664.0,
+            EmbedContent::Lesson => 560.0,
+            EmbedContent::SingleView => (width * 0.6 + 40.0).clamp(440.0, 600.0).round(),
+            EmbedContent::Both => EmbedContent::SingleView.height(width) + 200.0,
+        }
+    }
+}
+
 /// The root component of an embed.
 #[component]
 pub fn Embed(mut url: PageUrl) -> impl IntoView {
@@ -42,7 +63,7 @@ pub fn Embed(mut url: PageUrl) -> impl IntoView {
     url.restrictions.hidden.push(Feature::Details);
     shell::start_session(&url);
     let (run, navigator, playback) = (use_run(), use_navigator(), use_playback());
-    let (mode, current_lesson) = (use_view_mode(), use_current_lesson());
+    let mode = use_view_mode();
     // An embed has no room for the list of shortcuts, so show a summary.
     keys::listen(move || {
         notify(
@@ -73,6 +94,7 @@ pub fn Embed(mut url: PageUrl) -> impl IntoView {
         _ => EmbedContent::SingleView,
     };
     mode.set_presenting(url.present && content == EmbedContent::Lesson);
+    use_page_layout().is_embedded_lesson.set(content == EmbedContent::Lesson);
     deck::listen(sandbox_protocol.is_none() && url.view.is_some());
     if content != EmbedContent::Lesson {
         let has_end = move || navigator.end_cursor().is_some();
@@ -84,22 +106,11 @@ pub fn Embed(mut url: PageUrl) -> impl IntoView {
             event.stop_propagation();
         }
     };
-    api::install_embed(height::preferred_height(content, embed));
+    let width = use_element_size(embed).width;
+    let height = Memo::new(move |_| content.height(width.get()));
+    api::install_embed(height.into());
     mode.set_details(slug == EMBED_SLUG || sandbox_protocol.is_some() && url.workbench);
-    let hide_footer = use_restrictions().disables(Feature::Share);
-    let href = move || match current_lesson.screen() {
-        None | Some(Screen::Step(0)) => path.clone(),
-        Some(screen) => format!("{path}?step={}", screen.to_parameter()),
-    };
-    let footer = (!hide_footer).then(|| {
-        view! {
-            <footer class="embed-foot">
-                <span>{title.clone()}</span>
-                <span class="grow"></span>
-                <a href=href target="_blank" rel="noopener">{tr!("Open in Faultline")}</a>
-            </footer>
-        }
-    });
+    let footer = footer::view(title.clone(), path, content == EmbedContent::Lesson);
     let bar = untrack(|| mode.is_presenting()).then(|| present::bar(Signal::stored(title.clone())));
     let player = match sandbox_protocol {
         Some(_) if slug == EMBED_SLUG => lazy(tr!("The code lab"), move || load_lab_player(url.clone())),

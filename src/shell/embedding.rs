@@ -219,7 +219,7 @@ fn permission_fields(options: RwSignal<Snippet>, is_sandbox: bool) -> impl IntoV
     view! { <fieldset><legend>{tr!("Learners can")}</legend>{checkboxes.into_iter().collect_view()}</fieldset> }
 }
 
-/// A live preview of the embed. It neither restores nor saves progress.
+/// A live preview of the embed in a course page's column. It neither restores nor saves progress.
 #[component]
 fn Preview(snippet: Memo<Snippet>) -> impl IntoView {
     let frame = move || {
@@ -231,5 +231,9 @@ fn Preview(snippet: Memo<Snippet>) -> impl IntoView {
             ></iframe>
         }
     };
-    view! { <div class="embed-preview">{frame}</div> }
+    view! {
+        <div class="embed-preview">
+            <div class="embed-column"><p>{tr!("Your course page")}</p>{frame}</div>
+        </div>
+    }
 }
