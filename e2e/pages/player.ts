@@ -138,15 +138,20 @@ export class Player {
     return this.page.locator('#go');
   }
 
-  /** Turns to the choices or the task, if a phone shows the step's introduction on a card of its own. */
+  /** Turns to the choices or the task, if the step's introduction is on a card of its own. */
   async leaveIntro() {
-    if (this.page.viewportSize()!.width >= 700) return;
+    if ((await this.page.locator('html.compact').count()) === 0) return;
     await expect(this.page.locator('.lesson .lazy[aria-busy]')).toHaveCount(0);
     await this.page.evaluate(async () => {
       // The stage takes its room first, and the text is fitted to the rest.
       for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
       document.querySelector<HTMLElement>('.behind[data-card="intro"] #go')?.click();
     });
+  }
+
+  /** Returns the number of pixels by which the step's text has to scroll. */
+  textOverflow(): Promise<number> {
+    return this.lesson.locator('.lesson-page').evaluate((text) => text.scrollHeight - text.clientHeight);
   }
 
   /** Skips the remaining steps of the lesson. */

@@ -51,6 +51,7 @@ test('the Embed snippet fits any width and does not trap focus', async ({ contex
   const sheet = page.getByRole('region', { name: 'Embed', exact: true });
   const preview = sheet.frameLocator('iframe');
   await expect(preview.getByRole('heading', { level: 1 })).toBeVisible();
+  expect(await sheet.locator('iframe').boundingBox()).toMatchObject({ width: 700, height: 560 });
   await sheet.getByRole('button', { name: 'Diagram only' }).click();
   await expect(preview.getByRole('region', { name: 'Lesson', exact: true })).toHaveCount(0);
   await sheet.getByRole('button', { name: 'Full lesson', exact: true }).click();
@@ -66,24 +67,16 @@ test('the Embed snippet fits any width and does not trap focus', async ({ contex
   const frame = page.frameLocator('iframe');
   await expect(frame.locator('html')).toHaveAttribute('data-theme', 'dark');
   await answer(frame);
-  const heights: number[][] = [[], [], []];
-  const height = async () => (await page.locator('iframe').boundingBox())!.height;
-  for (const round of [0, 1]) {
-    for (const [index, width] of [320, 700, 1200].entries()) {
-      await page.locator('#column').evaluate((column, width) => (column.style.width = `${width}px`), width);
-      const overflow = () => frame.locator('.lesson-page').evaluate((text) => ({
-        width: innerWidth,
-        below: Math.max(0, text.scrollHeight - text.clientHeight - 1),
-        beside: document.documentElement.scrollWidth - innerWidth,
-      }));
-      await expect.poll(overflow, { message: `${width} px, round ${round}` }).toEqual({ width, below: 0, beside: 0 });
-      // The frame's height is updated shortly after its width changes.
-      let before = -1;
-      await expect.poll(async () => before === (before = await height()), { intervals: [300] }).toBe(true);
-      heights[index].push(before);
-    }
+  for (const [width, height] of [[360, 664], [600, 560], [700, 560], [1200, 560]]) {
+    await page.locator('#column').evaluate((column, width) => (column.style.width = `${width}px`), width);
+    const measure = () => frame.locator('.lesson-page').evaluate((text) => ({
+      width: innerWidth,
+      height: innerHeight,
+      below: Math.max(0, text.scrollHeight - text.clientHeight - 1),
+      beside: document.documentElement.scrollWidth - innerWidth,
+    }));
+    await expect.poll(measure).toEqual({ width, height, below: 0, beside: 0 });
   }
-  for (const [first, second] of heights) expect(second, 'the height is stable').toBe(first);
 
   for (const part of ['.stage-field', '.lesson-page']) {
     await page.evaluate(() => scrollTo(0, 0));
@@ -100,6 +93,50 @@ test('the Embed snippet fits any width and does not trap focus', async ({ contex
     expect(tabStops, 'focus leaves the frame').toBeLessThan(60);
   }
   expect(tabStops, 'focus enters the frame').toBeGreaterThan(2);
+});
+
+test('an embed counts its steps, goes back, and only ever asks for the snippet’s height', async ({ page, course, baseURL }) => {
+  await course.show(page, `${HOST_SCRIPT}<iframe src="${baseURL}embed/message-loss/?hide=share" width="700" height="560"></iframe>`);
+  const frame = page.frameLocator('iframe');
+  const [counter, back] = [frame.getByRole('progressbar'), frame.getByRole('button', { name: 'Back', exact: true })];
+  await expect(counter).toHaveText(/^Step 1 of \d+$/);
+  await expect(back).toBeDisabled();
+  await answer(frame);
+  await skipToSummary(frame);
+  await expect(counter).toHaveText('Summary');
+  await frame.getByRole('button', { name: 'Take the quiz' }).click();
+  await expect(frame.locator('.quiz .answer').last()).toBeInViewport({ ratio: 1 });
+  await back.click();
+  await expect(counter).toHaveText(/^Step (\d+) of \1$/);
+  await expect.poll(async () => (await received(page)).filter(({ name }) => name === 'resize').map(({ value }) => value)).toEqual([560]);
+});
+
+for (const slug of ['idempotency-keys', 'paxos', 'linearizability']) {
+  test(`every step of ${slug} fits a course page’s column`, async ({ page, player }) => {
+    await page.setViewportSize({ width: 700, height: 560 });
+    await player.openEmbed(slug);
+    const { steps } = await player.fetchLesson(slug);
+    for (const [index, step] of steps.entries()) {
+      const expectFit = () => expect.poll(() => player.textOverflow(), step.title).toBeLessThanOrEqual(1);
+      await player.expectStep(index + 1, steps.length);
+      await expectFit();
+      await player.leaveIntro();
+      await expectFit();
+      const wayOn = (await player.playStep(step)) ? player.primaryButton : player.lessonButton('Skip');
+      await expectFit();
+      await expect(wayOn).toBeInViewport({ ratio: 1 });
+      await wayOn.click();
+    }
+    await expect(player.lessonButton('Take the quiz')).toBeInViewport({ ratio: 1 });
+  });
+}
+
+test('Page Down turns an embed’s card before its step', async ({ page, player }) => {
+  await page.setViewportSize({ width: 700, height: 560 });
+  await player.openEmbed('quorums', '?step=7');
+  await expect(player.lessonButton('Try it')).toBeVisible();
+  await page.keyboard.press('PageDown');
+  await expect(player.lesson.locator('.controls')).toBeInViewport({ ratio: 1 });
 });
 
 test('every example in the embedding guide works unmodified', async ({ page, course, baseURL }) => {

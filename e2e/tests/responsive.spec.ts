@@ -34,7 +34,7 @@ for (const [label, open] of pages) {
 /** The results of `Canvas::lesson` by project: the picture's size without and with a chart or diagram below it. */
 const SCREENS: Record<string, { window: [number, number]; full: string; reduced: string }> = {
   phone: { window: [390, 664], full: '390 332', reduced: '390 320' },
-  tablet: { window: [1024, 768], full: '664 644', reduced: '664 424' },
+  tablet: { window: [1024, 768], full: '664 672', reduced: '664 522' },
   desktop: { window: [1440, 900], full: '1000 776', reduced: '1000 556' },
 };
 
@@ -65,6 +65,27 @@ for (const [slug, number, kind] of [['overload', 1, 'a task'], ['queueing', 7, '
     await waitForRender(page);
     expect(await sizes.jsonValue()).toEqual([size]);
     await expect(player.stage.locator('.picture'), 'one unit is one pixel').toHaveAttribute('viewBox', new RegExp(` ${size}$`));
+  });
+}
+
+for (const [window, full, reduced] of [
+  ['1366x650', '926 554', '926 404'],
+  ['1280x720', '840 624', '840 474'],
+  ['820x1100', '820 560', '820 560'],
+  ['700x560-embed', '434 476', '434 344'],
+  ['600x560-embed', '390 476', '390 344'],
+]) {
+  test(`the picture has the size that the frame checks assume at ${window}`, async ({ page, player }, info) => {
+    const [width, height] = window.split('x').map((extent) => parseInt(extent));
+    await page.setViewportSize({ width, height });
+    for (const [slug, number, size] of [['overload', 1, full], ['queueing', 7, reduced]] as const) {
+      await player[window.endsWith('-embed') ? 'openEmbed' : 'openLesson'](slug, `?step=${number}`);
+      await expect.poll(() => player.stage.locator('.stage-field').evaluate((field) => `${field.clientWidth} ${field.clientHeight}`)).toBe(size);
+      const cli = findCli();
+      if (!cli) continue;
+      execFileSync(cli, ['frames', slug, '--step', `${number}`, '--size', window, '--out', info.outputDir]);
+      expect(readFileSync(info.outputPath(`step-${number}-start-${window}.svg`), 'utf8')).toContain(`viewBox="0 0 ${size}"`);
+    }
   });
 }
 
@@ -103,7 +124,7 @@ for (const slug of allLessons()) {
     await player.openLesson(slug);
     await page.evaluate(() => document.fonts.ready);
     const { steps } = await player.fetchLesson(slug);
-    const overflow = () => player.lesson.locator('.lesson-page').evaluate((text) => text.scrollHeight - text.clientHeight);
+    const overflow = () => player.textOverflow();
     for (const [index, { title }] of steps.entries()) {
       if (index > 0) await page.keyboard.press('Shift+ArrowRight');
       await player.expectStep(index + 1, steps.length);

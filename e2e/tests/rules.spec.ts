@@ -25,6 +25,31 @@ test('a phone shows one rule, and the rest after a tap', { tag: '@phone' }, asyn
   await expect(player.option('Never fall back, even if the page fails')).toBeInViewport({ ratio: 1 });
 });
 
+test('a short window folds the card to one line instead of hiding a switch', async ({ page, player }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  const { steps } = await player.fetchLesson('paxos');
+  await player.openLesson('paxos', `?step=${steps.findIndex((step) => step.playground) + 1}`);
+  const rules = page.getByRole('region', { name: 'Rules' });
+  await expect(rules.getByRole('listitem')).toHaveCount(1);
+  for (const part of [rules, player.lesson.locator('.controls'), player.primaryButton]) await expect(part).toBeInViewport({ ratio: 1 });
+  await player.lessonButton('Rules').click();
+  await expect(rules.getByRole('listitem').nth(1)).toBeVisible();
+  await expect(rules).toBeInViewport({ ratio: 0.99 });
+  await page.setViewportSize({ width: 1366, height: 1100 });
+  await expect(player.lessonButton('Rules')).toBeHidden();
+});
+
+test('a short window shows every choice of every blank', async ({ page, player }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await player.openDesign('paxos');
+  await expect(page.locator('#blank-0')).toBeVisible();
+  for (const blank of await page.locator('.blank').all()) {
+    await blank.click();
+    await expect(page.getByRole('menu')).toBeInViewport({ ratio: 0.99 });
+    await page.getByRole('menuitemradio').last().click();
+  }
+});
+
 test('the far end of a slider meets one aim and misses the other', async ({ player }) => {
   await player.openLesson('failure-detectors', '?step=3');
   await player.lesson.getByRole('slider', { name: 'Timeout' }).fill('4');

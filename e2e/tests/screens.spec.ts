@@ -21,7 +21,8 @@ test('a short frame scales the screens down instead of leaving them out', { tag:
 
 test('a narrow frame folds the rule card, so that the answers stay in view', async ({ page, player }) => {
   await page.setViewportSize({ width: 714, height: 800 });
-  await page.goto('embed/paxos/?step=2');
+  await player.openEmbed('paxos', '?step=2');
+  await player.leaveIntro();
   await expect(player.lesson.getByRole('button', { name: 'Rules' })).toHaveAttribute('aria-expanded', 'false');
   await expect(player.lesson.locator('.answer').first()).toBeInViewport({ ratio: 1 });
 });
