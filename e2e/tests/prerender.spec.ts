@@ -21,8 +21,8 @@ async function openWithoutApp(page: Page, slug: string) {
 /** Returns how far the answers and nodes move, in pixels, when the app replaces the prerendered page. */
 function measureLayoutShift(page: Page) {
   return page.evaluate(async () => {
-    // On a phone, the answer turns to the card of its result.
-    const answers = innerWidth < 700 ? '' : '.answer,';
+    // On a compact page, the answer turns to the card of its result.
+    const answers = document.documentElement.matches('.compact') ? '' : '.answer,';
     for (let before: DOMPoint[] = []; ; ) {
       // At the start of a frame, the layout still matches what was last painted.
       await new Promise(requestAnimationFrame);
