@@ -18,7 +18,16 @@ pub fn ViewTool() -> impl IntoView {
     let current = Memo::new(move |_| stage.arrangement.with(Arrangement::slug));
     let is_free = Memo::new(move |_| matches!(*stage.arrangement.read(), Arrangement::Free(_)));
     let authored = move || untrack(|| stage.setup.staging().arrangement.clone());
-    let own = Some(authored()).filter(|it| Arrangement::from_slug(it.slug()).is_none());
+    let choices = Memo::new(move |_| {
+        let own = Some(stage.setup.staging().arrangement.clone());
+        let is_pair =
+            stage.scene.with(|scene| scene.nodes.iter().filter(|node| !node.is_client).count() <= 2);
+        let general = Arrangement::all().into_iter().filter(|it| is_pair || *it != Arrangement::Pair);
+        own.filter(|it| Arrangement::from_slug(it.slug()).is_none())
+            .into_iter()
+            .chain(general)
+            .collect::<Vec<_>>()
+    });
     let on_change = move |event| {
         let arrangement = Arrangement::from_slug(&event_target_value(&event)).unwrap_or_else(authored);
         announce(tr!("Layout: {layout}", layout = arrangement.label()));
@@ -47,7 +56,7 @@ pub fn ViewTool() -> impl IntoView {
     view! {
         <label class="field">
             <span>{tr!("Layout")}</span>
-            <select class="select" on:change=on_change>{own.into_iter().chain(Arrangement::all()).map(option).collect_view()}</select>
+            <select class="select" on:change=on_change>{move || choices.get().into_iter().map(option).collect_view()}</select>
         </label>
         {move || is_free.get().then(|| switch(tr!("Arrange: drag nodes, or arrow keys"), stage.arranging))}
         {switch(tr!("Clocks"), stage.show_clocks)}

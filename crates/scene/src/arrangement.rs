@@ -139,7 +139,7 @@ pub enum ArrangementError {
 const MAX_LISTED_NAMES: usize = 8;
 
 impl Arrangement {
-    /// Returns the layouts that suit any cast, with default parameters, in menu order.
+    /// Returns the layouts that need no particular figure, with default parameters, in menu order.
     pub fn all() -> [Arrangement; 9] {
         [
             Arrangement::Auto,
@@ -231,11 +231,18 @@ impl Arrangement {
                 (positions.iter().map(|position| position.node.as_str()).collect(), false)
             }
             Arrangement::Map(map) => {
-                let places = [map.places(false), map.places(true)].concat();
-                let names: SortedSet<&str> = places.iter().map(|(name, _)| *name).collect();
-                // A repair may add a node, so an unknown name is a mistake only if some node has no place.
-                let is_complete = cast.iter().all(|(_, member)| names.contains(&&*member.name));
-                (names.iter().copied().filter(|_| !is_complete).collect(), false)
+                let mut unknown = vec![];
+                for places in [map.places(false), map.places(true)] {
+                    if places.is_empty() {
+                        return Err(ArrangementError::Empty("map"));
+                    }
+                    // A repair may add a node, so an unknown name is a mistake only if some node has no place.
+                    let names = || places.iter().map(|(name, _)| *name);
+                    if !cast.iter().all(|(id, _)| names().any(|name| cast.find(name) == Some(id))) {
+                        unknown.extend(names().filter(|name| cast.find(name).is_none()));
+                    }
+                }
+                (unknown, false)
             }
             _ => (vec![], false),
         };

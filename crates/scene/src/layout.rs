@@ -4,6 +4,7 @@
 //! beside a figure, [`sites`] has two sites, and [`network`] scales any of the [`pattern`]s of machines.
 
 mod dock;
+mod height;
 mod network;
 mod pattern;
 mod sites;
@@ -16,7 +17,6 @@ use crate::bubble_slots::BubbleSlots;
 use crate::card::{self, Size};
 use crate::figure::{self, FigureNeeds, HostedNodes};
 use crate::geometry::{Point, Rect, point, rect};
-use crate::props::ROOMY_ART;
 use crate::requirements::{LinkNeeds, MANY_MESSAGES, NodeNeeds};
 use crate::screen::{self, ScreenSize};
 use crate::waiting::{self, WaitingArea};
@@ -29,10 +29,9 @@ const MAX_GROUP: usize = 8;
 pub(crate) const MAX_WIRES: usize = 66;
 /// The factor by which a figure that has the stage to itself grows taller than it needs to be.
 const MAX_STRETCH_ALONE: f64 = 1.3;
-/// The height of a picture on a phone that has two levels, such as machines above panels, in pixels.
-const TWO_LEVEL_HEIGHT: f64 = 388.0;
-/// The height of a crowded picture on a phone, in pixels. It leaves the text room for two controls.
-const CROWDED_HEIGHT: f64 = 416.0;
+/// The templates that [`Arrangement::Auto`] stands for, and that replace one that doesn't fit. The first to fit is used.
+static DEFAULTS: [Arrangement; 5] =
+    [Arrangement::Rows, Arrangement::Sites, Arrangement::Auto, Arrangement::Tiers(vec![]), Arrangement::Grid];
 const BAND_HEIGHT: f64 = 46.0;
 /// The room for a region's name, below its cards.
 const REGION_CAPTION_HEIGHT: f64 = 18.0;
@@ -120,18 +119,6 @@ impl Layout {
         }
     }
 
-    /// Returns the side of the smallest drawing that more height could enlarge, or 0 if something was left out.
-    fn smallest_drawing(&self) -> f64 {
-        let side = |slot: &CardSlot| match &self.dock {
-            Some(dock) if dock.row(slot.id).is_none() => f64::INFINITY,
-            // Text beside a drawing takes room from the messages, so an upright card is better.
-            _ if slot.style.form != card::Form::Tall => slot.style.art * 0.8,
-            _ => slot.style.art,
-        };
-        let smallest = self.cards.iter().map(side).fold(f64::INFINITY, f64::min);
-        if self.flaws.is_incomplete() || self.misfit.is_some() { 0.0 } else { smallest }
-    }
-
     fn has_undersized_machine(&self) -> bool {
         self.cards.iter().any(|it| it.size.props.device.is_none() && it.style.art < self.canvas.least_art())
     }
@@ -209,7 +196,7 @@ pub fn plan(needs: &Requirements, arrangement: &Arrangement, canvas: Canvas) -> 
     plan_after(None, needs, arrangement, canvas)
 }
 
-/// Like [`plan`], but keeps the machines where `precedent` has them if it can. That has a card for each node.
+/// Like [`plan`], but keeps the machines where `precedent` has them if it can. It must have the same cast.
 pub(crate) fn plan_after(
     precedent: Option<&Layout>,
     needs: &Requirements,
@@ -219,40 +206,9 @@ pub(crate) fn plan_after(
     let with_height = |height: f64| {
         Composer::new(precedent, needs, arrangement, Canvas { height, spare_height: 0.0, ..canvas }).compose()
     };
-    if let Some(height) = fixed_height(needs, arrangement) {
-        return with_height(canvas.nearest_height(height));
-    }
-    let roomy = if needs.is_pair() { ROOMY_ART } else { card::COMFORTABLE_ART };
-    let wanted = precedent.map_or(roomy, |it| it.smallest_drawing().max(canvas.least_art()).min(roomy));
-    let mut layout = with_height(precedent.map_or(canvas.height, Layout::height));
-    // Comfort is worth less of the text's room than a picture that works at all.
-    for height in [0.5, 1.0].map(|share| (canvas.height + share * canvas.spare_height).min(TWO_LEVEL_HEIGHT))
-    {
-        let is_cramped = layout.smallest_drawing() < wanted || layout.flaws.serious() != Flaws::default();
-        if height > layout.height() && is_cramped {
-            let taller = with_height(height);
-            let has_grown = taller.smallest_drawing().min(wanted) > layout.smallest_drawing();
-            let is_congested = layout.flaws.hides_wires() && !needs.waiting_areas.is_empty();
-            if has_grown || is_congested || taller.flaws.serious() < layout.flaws.serious() {
-                layout = taller;
-            }
-        }
-    }
-    let works = |it: &Layout| it.smallest_drawing() > 0.0 && !it.has_undersized_machine();
-    let tallest = canvas.nearest_height(CROWDED_HEIGHT);
-    let rescued = (tallest > layout.height() && !works(&layout)).then(|| with_height(tallest));
-    rescued.filter(works).unwrap_or(layout)
-}
-
-/// Returns the height that a picture takes on a phone whatever the size of its cards, if it has one.
-fn fixed_height(needs: &Requirements, arrangement: &Arrangement) -> Option<f64> {
-    let figure = needs.figure.as_ref();
-    match (arrangement, figure.map(|it| it.kind)) {
-        (Arrangement::Sites, _) | (_, Some(FigureKind::Locks | FigureKind::Letters | FigureKind::Limits)) => {
-            Some(TWO_LEVEL_HEIGHT)
-        }
-        (Arrangement::Hub, Some(FigureKind::Logs)) => Some(CROWDED_HEIGHT),
-        _ => (needs.card_margin > 0.0 || figure?.is_below_screen()).then_some(CROWDED_HEIGHT),
+    match height::fixed(needs, arrangement) {
+        Some(height) => with_height(canvas.nearest_height(height)),
+        None => height::grow(precedent, needs, canvas, &with_height),
     }
 }
 
@@ -379,29 +335,30 @@ impl<'n> Composer<'n> {
     }
 
     fn compose(&self) -> Layout {
-        let mut layout = self.apply(self.arrangement);
+        let mut layout = self.apply();
         if layout.flaws.is_incomplete() {
-            let misfit = (*self.arrangement != Arrangement::Auto).then(|| self.arrangement.slug());
-            let defaults =
-                [Arrangement::Rows, Arrangement::Auto, Arrangement::Tiers(vec![]), Arrangement::Grid];
-            for default in &defaults {
-                let other = Layout { misfit, ..self.apply(default) };
-                if other.flaws.serious() < layout.flaws.serious() {
-                    layout = other;
-                }
-                if !layout.flaws.is_incomplete() {
-                    break;
-                }
+            for default in &DEFAULTS {
+                let other = layout.flaws.is_incomplete().then(|| self.with(default).apply());
+                layout = other.filter(|it| it.flaws.serious() < layout.flaws.serious()).unwrap_or(layout);
             }
+            let is_empty = self.needs.nodes.is_empty() && self.needs.figure.is_none();
+            layout.misfit =
+                (*self.arrangement != Arrangement::Auto && !is_empty).then(|| self.arrangement.slug());
         }
         wire::add_arcs(&mut layout, self.needs);
         waiting::reserve_areas(&mut layout, &self.needs.waiting_areas);
         layout
     }
 
-    /// Composes the picture from one template. If that doesn't suit the run, the layout is incomplete.
-    fn apply(&self, arrangement: &Arrangement) -> Layout {
-        let layout = match arrangement {
+    fn with(&self, arrangement: &'n Arrangement) -> Composer<'n> {
+        Composer::new(self.precedent, self.needs, arrangement, self.canvas)
+    }
+
+    /// Composes the picture from the template. If that doesn't suit the run, the layout is incomplete.
+    fn apply(&self) -> Layout {
+        let places_nodes = self.needs.figure.as_ref().is_some_and(FigureNeeds::hosts_nodes);
+        let layout = match self.arrangement {
+            other if places_nodes && !matches!(other, Arrangement::Ring | Arrangement::Auto) => None,
             _ if self.needs.nodes.is_empty() => {
                 self.figure_alone().map(|figure| Layout { figure: Some(figure), ..self.empty_layout() })
             }
@@ -412,7 +369,7 @@ impl<'n> Composer<'n> {
             Arrangement::Sites if self.canvas.density == Density::Lesson => {
                 screen::renderer().and_then(|it| (it.two_sites)(self))
             }
-            _ => self.network(arrangement),
+            _ => self.network(),
         };
         layout.unwrap_or_else(|| Layout { flaws: Flaws::nothing_fits(), ..self.empty_layout() })
     }

@@ -50,7 +50,7 @@ pub(crate) const MANY_MESSAGES: usize = 16;
 const MAX_KINDS: usize = 12;
 /// The range of widths that a status is assumed to have on a card of a fixed size. The lower end fits a typical
 /// role and epoch, so that few runs need a new layout, and no such card is wider than the upper end.
-const STATUS_EMS: (f64, f64) = (9.0, 14.0);
+const STATUS_EMS: (f64, f64) = (9.0, 15.0);
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct NodeNeeds {

@@ -87,7 +87,7 @@ impl fmt::Display for Part {
     }
 }
 
-/// What the frame check asks of a picture. Each standard includes the one before.
+/// The frame check's requirements for a picture. Each standard includes the one before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Standard {
     /// Nothing overlaps or is cut off. The default layout may take the place of one that doesn't fit.

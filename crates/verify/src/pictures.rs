@@ -26,7 +26,7 @@ pub struct Picture {
     pub window: Window,
     /// The name of the layout.
     pub layout: &'static str,
-    /// See [`frames::machine_height`].
+    /// The least [`frames::machine_height`] in any of the part's stills.
     pub machine_height: Option<f64>,
     /// An `<svg>` element without styles.
     pub svg: String,
@@ -79,14 +79,16 @@ fn draw(lesson: &Lesson) -> Result<Vec<Picture>, String> {
         let stills = part.stills(&lesson)?;
         let Some(index) = busiest(&stills) else { continue };
         for (window, planner) in WINDOWS.into_iter().zip(&mut planners) {
-            let frame = frames::draw_after(&stills, window, planner).swap_remove(index);
+            let drawn = frames::draw_after(&stills, window, planner);
+            let heights =
+                stills.iter().zip(&drawn).filter_map(|(still, it)| frames::machine_height(still, it, window));
             pictures.push(Picture {
                 slug: lesson.slug.clone(),
                 part,
                 window,
                 layout: stills[index].staging.arrangement.slug(),
-                machine_height: frames::machine_height(&stills[index], &frame, window),
-                svg: frame.to_svg(),
+                machine_height: heights.reduce(f64::min),
+                svg: drawn[index].to_svg(),
             });
         }
     }

@@ -356,9 +356,17 @@ impl<'t> Translator<'t> {
     }
 
     fn layout(&mut self, layout: &mut Arrangement) {
-        if let Arrangement::Regions(regions) = layout {
-            regions.iter_mut().for_each(|region| self.text(&mut region.name));
-        }
+        let names: Vec<&mut String> = match layout {
+            Arrangement::Map(map) => map.wide.iter_mut().chain(&mut map.tall).collect(),
+            Arrangement::Tiers(tiers) => tiers.iter_mut().flatten().collect(),
+            Arrangement::Free(positions) => positions.iter_mut().map(|it| &mut it.node).collect(),
+            Arrangement::Regions(regions) => {
+                regions.iter_mut().for_each(|region| self.text(&mut region.name));
+                regions.iter_mut().flat_map(|region| &mut region.nodes).collect()
+            }
+            _ => vec![],
+        };
+        names.into_iter().for_each(|name| *name = self.replace_words(name));
     }
 
     fn casting(&mut self, casting: &mut Casting) {

@@ -175,6 +175,10 @@ impl Composer<'_> {
                 layout.wires.insert(*ends, wire);
             }
         }
+        // In the workbench, the rows are worth more than the cards' contents.
+        let omits = |(node, slot): (&NodeNeeds, &CardSlot)| self.omits_contents(node, slot.style);
+        layout.flaws.omits_contents =
+            self.canvas.density == Density::Lesson && self.needs.nodes.iter().zip(&layout.cards).any(omits);
         layout.dock = Some(dock);
         annotations::reserve_note_slots(&mut layout, self.needs);
         layout

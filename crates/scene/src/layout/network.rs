@@ -11,6 +11,7 @@ use super::{CardSlot, Composer, Layout, REGION_CAPTION_HEIGHT};
 use crate::card::{self, CROWD_STYLES, Detail, Form, Size, Style};
 use crate::figure::{self, FigureNeeds};
 use crate::geometry::Rect;
+use crate::props::Button;
 use crate::requirements::NodeNeeds;
 use crate::screen::ScreenSize;
 use crate::wire::{Bending, Wire, label_size};
@@ -41,14 +42,14 @@ pub(crate) struct Flaws {
     omits_cards: bool,
     omits_figure: bool,
     /// Whether the cards leave out values or handles.
-    omits_contents: bool,
+    pub(super) omits_contents: bool,
     /// The pixels by which the machines fall short of the canvas's least size.
     undersize: usize,
     /// Whether secondary things are left out, such as the labels of values.
     pub(super) omits_details: bool,
     /// The number of places at which messages have no room to wait.
     stranded_messages: usize,
-    /// The farthest that a machine has moved since the last layout, in halves of a touch target.
+    /// The farthest that a machine or a button has moved since the last layout, in halves of a touch target.
     movement: usize,
     /// The number of wires that pass behind a card, or that have no room for a label.
     hidden_wires: usize,
@@ -98,21 +99,21 @@ struct Cards {
 impl Composer<'_> {
     /// Lays out a pattern of machines and the figure. Returns `None` if the cast doesn't suit the template, or if not
     /// even the smallest cards fit.
-    pub(super) fn network(&self, arrangement: &Arrangement) -> Option<Layout> {
-        let pattern = Pattern::of(self.needs, arrangement, self.canvas.is_phone())?;
-        let divisions = self.needs.figure.as_ref().map(|it| self.divisions(it, arrangement, &pattern));
+    pub(super) fn network(&self) -> Option<Layout> {
+        let pattern = Pattern::of(self.needs, self.arrangement, self.canvas.is_phone())?;
+        let divisions = self.needs.figure.as_ref().map(|it| self.divisions(it, &pattern));
         let whole = [Division { figure: None, rest: self.regions.area }];
-        let with_figure = divisions.and_then(|divisions| self.scale(arrangement, &pattern, &divisions));
-        with_figure.or_else(|| self.scale(arrangement, &pattern, &whole))
+        let with_figure = divisions.and_then(|divisions| self.scale(&pattern, &divisions));
+        with_figure.or_else(|| self.scale(&pattern, &whole))
     }
 
     /// Returns the largest of the layouts with the least flaws.
-    fn scale(&self, arrangement: &Arrangement, pattern: &Pattern, divisions: &[Division]) -> Option<Layout> {
+    fn scale(&self, pattern: &Pattern, divisions: &[Division]) -> Option<Layout> {
         let pinned = self.precedent.map(|it| Pattern::Pinned(it.cards.iter().map(CardSlot::place).collect()));
         let (mut best, mut least) = (None, Flaws::nothing_fits());
         let max_screen = self.max_screen_height();
         let omits_figure = self.needs.figure.is_some() && divisions.first()?.figure.is_none();
-        for (machine, crowd) in self.machine_styles(arrangement) {
+        for (machine, crowd) in self.machine_styles() {
             let flaws = Flaws { omits_figure, ..self.flaws_of(machine, crowd) };
             if flaws >= least {
                 continue;
@@ -160,10 +161,10 @@ impl Composer<'_> {
     }
 
     /// Returns the styles to try for ordinary machines, each with one for the members of a crowd.
-    fn machine_styles(&self, arrangement: &Arrangement) -> Vec<(Style, Style)> {
+    fn machine_styles(&self) -> Vec<(Style, Style)> {
         let (is_workbench, has_crowd) =
             (self.canvas.density == Density::Workbench, self.in_crowd.contains(&true));
-        let is_cluster = *arrangement == Arrangement::Cluster && !is_workbench;
+        let is_cluster = *self.arrangement == Arrangement::Cluster && !is_workbench;
         let max_art = self.canvas.width.min(self.canvas.height) * MAX_ART_SHARE;
         // A phone's machines leave a figure the room for what they say.
         let is_shared = self.canvas.is_phone() && self.needs.figure.is_some() && self.needs.nodes.len() > 2;
@@ -187,12 +188,19 @@ impl Composer<'_> {
             let all = CROWD_STYLES.iter().flat_map(|&crowd| styles.iter().map(move |&style| (style, crowd)));
             return all.step_by(if self.in_crowd.contains(&false) { 1 } else { styles.len() }).collect();
         }
-        if is_workbench && matches!(arrangement, Arrangement::Free(_)) {
+        if is_workbench && matches!(self.arrangement, Arrangement::Free(_)) {
             // Cards that the learner drags may overlap, so they get the size that they'd have in a ring.
-            styles = Vec::from_iter(style_in(&self.apply(&Arrangement::Ring)).or(styles.pop()));
+            styles = Vec::from_iter(style_in(&self.with(&Arrangement::Ring).apply()).or(styles.pop()));
         }
         // Another style would move the buttons.
         self.precedent.and_then(style_in).into_iter().chain(styles).map(|style| (style, style)).collect()
+    }
+
+    /// Returns `true` if a card in this style leaves out the node's status or values. The workbench has an inspector
+    /// for the values.
+    pub(super) fn omits_contents(&self, node: &NodeNeeds, style: Style) -> bool {
+        let has_values = node.row_count > 0 && self.canvas.density == Density::Lesson;
+        style.detail < if has_values { Detail::Values } else { Detail::Status }
     }
 
     /// Returns the flaws that cards have in these styles, wherever they go.
@@ -202,10 +210,7 @@ impl Composer<'_> {
             if in_crowd {
                 flaws.omits_contents |= crowd.form == Form::Token && node.props.has_handles();
             } else if !node.has_screen() {
-                // The workbench has an inspector for the values.
-                let has_values = node.row_count > 0 && self.canvas.density == Density::Lesson;
-                flaws.omits_contents |=
-                    machine.detail < if has_values { Detail::Values } else { Detail::Status };
+                flaws.omits_contents |= self.omits_contents(node, machine);
                 flaws.omits_details = machine.detail < Detail::Full;
                 flaws.undersize = (self.canvas.least_art() - machine.art) as usize;
                 flaws.is_compact = machine.art < self.canvas.typical_art() || machine.form != Form::Tall;
@@ -218,7 +223,7 @@ impl Composer<'_> {
     }
 
     /// Returns the ways to divide the area between the figure and the cards, from the largest figure to the smallest.
-    fn divisions(&self, needs: &FigureNeeds, arrangement: &Arrangement, pattern: &Pattern) -> Vec<Division> {
+    fn divisions(&self, needs: &FigureNeeds, pattern: &Pattern) -> Vec<Division> {
         let (area, is_tall) = (self.regions.area, self.canvas.is_phone());
         let Some(renderer) = figure::renderer(needs.kind) else { return vec![] };
         if needs.hosts_nodes() {
@@ -229,7 +234,11 @@ impl Composer<'_> {
             };
             return vec![Division { figure: Some((bounds, figure::STYLES[0])), rest }];
         }
-        let is_beside = matches!(arrangement, Arrangement::Map(map) if map.has_figure_beside(is_tall));
+        let is_beside = match (self.arrangement, &self.needs.nodes[..]) {
+            (Arrangement::Map(map), _) => map.has_figure_beside(is_tall),
+            (Arrangement::Auto, [only]) => only.has_screen(),
+            _ => false,
+        };
         let is_low = pattern.is_line() && !self.needs.nodes.iter().any(NodeNeeds::has_screen);
         let (width_shares, max_height) = match (is_beside, is_low) {
             (true, _) => (&FIGURE_SHARES_BESIDE[..], area.height),
@@ -319,7 +328,11 @@ impl Composer<'_> {
         let slot = |index: usize| self.card_slot(index, bounds[index], styles[index], sizes[index]);
         let cards: Vec<CardSlot> = (0..bounds.len()).map(slot).collect();
         for (old, new) in self.precedent.iter().flat_map(|it| &it.cards).zip(&cards) {
-            let distance = old.place().distance(new.place());
+            let shift = |it| {
+                Some(old.size.props.button(old.base(), it)?.distance(new.size.props.button(new.base(), it)?))
+            };
+            let distance =
+                Button::ALL.into_iter().filter_map(shift).fold(old.place().distance(new.place()), f64::max);
             flaws.movement = flaws.movement.max((distance / (MIN_HANDLE_DISTANCE / 2.0)) as usize);
         }
         let groups = regions.iter().filter_map(|region| self.outline(region, &cards)).collect();
@@ -361,7 +374,7 @@ impl Composer<'_> {
             let in_cluster = ends.map(|id| layout.is_in_cluster(id));
             // The workbench draws every link, and arcs between all pairs would be a tangle.
             let is_tangle = self.canvas.density == Density::Workbench && self.links.len() > 3;
-            let clears_discs = in_cluster.contains(&true) && crosses_disc(&layout, *ends) == Some(false);
+            let clears_discs = in_cluster.contains(&true) && !crosses_disc(&layout, *ends);
             let bending = match waiting_area {
                 _ if is_tangle || clears_discs || self.needs.card_margin > 0.0 => Bending::Never,
                 // A message that waits on a detour would seem to be going nowhere.
@@ -397,10 +410,11 @@ impl Composer<'_> {
     }
 }
 
-/// Returns whether the straight wire between two nodes passes behind the disc of a third, if both have cards.
-fn crosses_disc(layout: &Layout, ends: [NodeId; 2]) -> Option<bool> {
-    let [from, .., to] = Wire::between([layout.slot(ends[0])?, layout.slot(ends[1])?], 0.0).curve;
+/// Returns `true` if the straight wire between two nodes passes behind the disc of a third.
+fn crosses_disc(layout: &Layout, ends: [NodeId; 2]) -> bool {
+    let [Some(a), Some(b)] = ends.map(|id| layout.slot(id)) else { return false };
+    let [from, .., to] = Wire::between([a, b], 0.0).curve;
     let others = layout.cards.iter().filter(|slot| !ends.contains(&slot.id));
     let mut discs = others.filter_map(|slot| slot.size.props.disc(slot.base()));
-    Some(discs.any(|disc| disc.center().distance_to_segment(from, to) < disc.width / 2.0))
+    discs.any(|disc| disc.center().distance_to_segment(from, to) < disc.width / 2.0)
 }

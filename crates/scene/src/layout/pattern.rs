@@ -15,9 +15,9 @@ pub(crate) enum Pattern {
     /// Nodes on an ellipse, optionally around a hub, with clients in a tier of their own.
     Ring { members: Vec<usize>, hub: Option<usize>, clients: Vec<usize> },
     /// Positions as fractions of the area.
-    Free(Vec<Point>),
+    Spread(Vec<Point>),
     /// The same, but the cards may overlap while the learner can drag them.
-    Dragged(Vec<Point>),
+    Free(Vec<Point>),
     /// As many rows as it takes.
     Grid(Vec<usize>),
     /// The middles of the drawings, in pixels. A card that would stick out of the area is pushed back in.
@@ -96,7 +96,7 @@ impl Pattern {
     pub fn is_line(&self) -> bool {
         match self {
             Pattern::Tiers { tiers, .. } => tiers.len() == 1 || tiers.iter().all(|tier| tier.len() == 1),
-            Pattern::Free(places) => places.iter().all(|at| at.y == places[0].y),
+            Pattern::Spread(places) => places.iter().all(|at| at.y == places[0].y),
             _ => false,
         }
     }
@@ -117,7 +117,7 @@ fn ring(members: Vec<usize>, clients: Vec<usize>, is_tall: bool) -> Pattern {
             places[index] = point(f64::from(x) / 100.0, f64::from(y) / 100.0);
         }
     }
-    Pattern::Free(places)
+    Pattern::Spread(places)
 }
 
 /// Puts each node between the first and the last of its places on a map. Returns `None` if one has no place.
@@ -127,7 +127,7 @@ fn mapped(needs: &Requirements, places: &[(&str, Point)]) -> Option<Pattern> {
         let own = || places.iter().filter(|(name, _)| node.key.eq_ignore_ascii_case(name));
         middles.push(own().next()?.1.toward(own().next_back()?.1, 0.5));
     }
-    Some(Pattern::Free(middles))
+    Some(Pattern::Spread(middles))
 }
 
 fn free(needs: &Requirements, positions: &[NodePosition]) -> Pattern {
@@ -135,7 +135,7 @@ fn free(needs: &Requirements, positions: &[NodePosition]) -> Pattern {
         Some(it) => point(f64::from(it.x) / 1e3, f64::from(it.y) / 1e3),
         None => point(0.5, 0.5).moved(on_circle(index, needs.nodes.len()), 0.5),
     };
-    Pattern::Dragged((0..needs.nodes.len()).map(place).collect())
+    Pattern::Free((0..needs.nodes.len()).map(place).collect())
 }
 
 fn find(needs: &Requirements, name: &str) -> Option<usize> {
@@ -272,14 +272,14 @@ impl Pattern {
                     *it = it.shifted(offset).kept_inside(area);
                 }
             }
-            Pattern::Free(positions) | Pattern::Dragged(positions) => {
+            Pattern::Spread(positions) | Pattern::Free(positions) => {
                 boxes.iter_mut().zip(positions).for_each(|(it, at)| *it = spread(*it, *at, area))
             }
         }
         let needs_check = match self {
             Pattern::Tiers { .. } | Pattern::Grid(_) => false,
-            Pattern::Ring { .. } | Pattern::Pinned(_) | Pattern::Free(_) => true,
-            Pattern::Dragged(_) => !may_overlap,
+            Pattern::Ring { .. } | Pattern::Pinned(_) | Pattern::Spread(_) => true,
+            Pattern::Free(_) => !may_overlap,
         };
         if needs_check && !are_apart(&boxes, area) {
             return None;

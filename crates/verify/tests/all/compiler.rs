@@ -227,6 +227,8 @@ fn validates_layouts() {
     assert_eq!(parse(regions).slug(), "regions");
     for (layout, expected) in [
         ("layout: circle", "grid"),
+        ("layout: {map: {wide: []}}", "empty map"),
+        ("layout: {map: {wide: [S1 S2 S3 S4 S5 C1], tall: [S1 S2 S3 S4 S9 C1]}}", "unknown node `S9`"),
         ("layout: {tiers: [[S1, S9]]}", "unknown node `S9`; expected one of: S1, S2"),
         ("layout: {tiers: [[S1, S2]]}", "is missing `S3`"),
         ("layout: {regions: [{name: Asia, nodes: [S1, S1, S2, S3, S4, S5]}]}", "more than once"),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use faultline_course::{Arrangement, Lesson, content};
-use faultline_scene::{Planner, WINDOWS};
+use faultline_scene::{MAIN_WINDOWS, Planner, WINDOWS};
 use faultline_verify::frames::{self, DefectGroup, Part, Standard};
 use faultline_verify::pictures;
 
@@ -29,6 +29,37 @@ fn defects(lesson: &Lesson, parts: &[(Part, Standard)]) -> Vec<(Part, DefectGrou
         found.extend(groups.into_iter().map(|group| (part, group)));
     }
     found
+}
+
+#[test]
+fn all_content_names_a_template() {
+    for lesson in pictures::all_content().unwrap() {
+        assert!(
+            (0..lesson.steps.len()).all(|it| *lesson.layout_at(it) != Arrangement::Auto),
+            "{}",
+            lesson.slug
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn full_frames_keep_every_card_and_figure_in_the_default_layout() {
+    let check = |lesson: &Lesson| {
+        let (lesson, mut failures) = (Arc::new(lesson.clone()), vec![]);
+        for part in Part::all(&lesson) {
+            let Some(mut still) = part.stills(&lesson).unwrap().pop() else { continue };
+            still.staging.arrangement = Arrangement::Auto;
+            still.scene.reasons.clear();
+            for window in MAIN_WINDOWS {
+                let omitted = frames::draw(std::slice::from_ref(&still), window).remove(0).omitted;
+                failures.extend(omitted.first().map(|it| format!("{} {part} {window}: {it}", lesson.slug)));
+            }
+        }
+        failures
+    };
+    let failures = content::in_parallel(&content::lessons().unwrap(), check).concat();
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
 #[test]
