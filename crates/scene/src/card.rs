@@ -505,7 +505,8 @@ impl Style {
                 let rows = if self.detail >= Detail::Values { &node.rows[..] } else { &[] };
                 let status = label.wrap(&node.status, self.wrap - beside);
                 let title = if screen.is_some() { vec![] } else { name.wrap(&node.name, self.wrap - beside) };
-                let mut width = beside + name.widest(&title).max(label.widest(&status));
+                let mut width = beside
+                    + name.widest(&title).max(label.widest(&status)).max(label.width(&node.status_word));
                 size.caption =
                     title.len() as f64 * name.line_height() + status.len() as f64 * label.line_height();
                 // A name as short as "S1" shares its line with the status.

@@ -61,6 +61,8 @@ pub(crate) struct NodeNeeds {
     pub name: String,
     /// The widest status.
     pub status: String,
+    /// The widest word in any status. It may be wider than the lines that `status` wraps into.
+    pub status_word: String,
     pub props: PropNeeds,
     /// The widest value for each label.
     pub rows: Vec<Row>,
@@ -265,6 +267,7 @@ impl NodeNeeds {
             is_client: node.is_client,
             name: node.name.clone(),
             status: String::new(),
+            status_word: String::new(),
             props,
             rows: vec![],
             widest_atom: None,
@@ -298,6 +301,7 @@ impl NodeNeeds {
 
     fn include_contents(&mut self, node: &Node) -> bool {
         let mut grew = widen(&mut self.status, &node.status) | raise(&mut self.row_count, node.rows.len());
+        node.status.split(' ').for_each(|word| grew |= widen(&mut self.status_word, word));
         for (index, row) in node.rows.iter().enumerate() {
             let atom = card::atom_extent(&row.value);
             if self.widest_atom.as_ref().is_none_or(|(widest, _)| *widest < atom) {

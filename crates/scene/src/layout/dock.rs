@@ -17,6 +17,7 @@ mod sheet;
 use faultline_model::NodeId;
 
 use super::{CardSlot, Composer, Layout};
+use crate::buttons::BUTTON_SIZE;
 use crate::card::{self, Detail, Form, Size};
 use crate::geometry::{Point, Rect, point, rect};
 use crate::props::{Button, PropNeeds};
@@ -147,7 +148,7 @@ impl Composer<'_> {
                 }
             }
             if is_phone && figure.dock.has_partition && beside.len() == 1 && cards.is_empty() {
-                column.take_bottom(crate::buttons::BUTTON_SIZE + 4.0);
+                column.take_bottom(BUTTON_SIZE + 4.0);
             }
             cards.extend(self.place_beside(&beside, column)?);
         }
@@ -292,7 +293,9 @@ impl Composer<'_> {
         // A name beside its drawing takes its room from the corridor, and not from the row.
         let limit =
             if style.form == Form::Tall { indent } else { area.width - needs.width * 1.1 - right_reach };
-        let x = area.x + indent.min(limit).max(left_reach);
+        // Beside screens, the corridor is the only ground for the Partition and Heal buttons.
+        let ground = if has_screens && needs.has_partition { BUTTON_SIZE + 6.0 } else { 0.0 };
+        let x = area.x + indent.min(limit).max(left_reach + ground);
 
         // The rows leave room for messages between them, unless that makes them too low.
         let gap = if is_roomy { 56.0 } else { 33.0 };

@@ -18,8 +18,8 @@ pub(crate) enum Pattern {
     Spread(Vec<Point>),
     /// The same, but the cards may overlap while the learner can drag them.
     Free(Vec<Point>),
-    /// As many rows as it takes.
-    Grid(Vec<usize>),
+    /// Blocks of as many rows as it takes, one above the other, or else side by side.
+    Grid(Vec<Vec<usize>>),
     /// The middles of the drawings, in pixels. A card that would stick out of the area is pushed back in.
     Pinned(Vec<Point>),
 }
@@ -75,7 +75,7 @@ impl Pattern {
                 [vec![left.to_vec()], singles, vec![right.to_vec()]].concat()
             }
             (Arrangement::Chain, _) => [vec![clients], singles].concat(),
-            (Arrangement::Grid, _) => return Some(Pattern::Grid([clients, servers].concat())),
+            (Arrangement::Grid, _) => vec![clients, servers],
             (Arrangement::Tiers(tiers), _) if !tiers.is_empty() => {
                 listed_tiers(needs, tiers.iter().collect())
             }
@@ -87,6 +87,9 @@ impl Pattern {
             _ => return None,
         };
         tiers.retain(|tier| !tier.is_empty());
+        if *arrangement == Arrangement::Grid {
+            return Some(Pattern::Grid(tiers));
+        }
         // A line runs across the stage in both forms.
         let vertical = tiers.len() == 1 || is_tall && tiers.iter().any(|tier| tier.len() > 1);
         Some(Pattern::Tiers { tiers, vertical })
@@ -238,7 +241,8 @@ impl Pattern {
                 align_line(tiers, sizes, &mut boxes, area);
             }
             Pattern::Tiers { tiers, vertical: true } => place_rows(tiers, &mut boxes, area, MAX_UNWRAPPED)?,
-            Pattern::Grid(nodes) => place_rows(std::slice::from_ref(nodes), &mut boxes, area, 0)?,
+            Pattern::Grid(blocks) => place_rows(blocks, &mut boxes, area, 0)
+                .or_else(|| place_tiers(blocks, &mut boxes, area, 0))?,
             Pattern::Ring { members, hub, clients } => {
                 if !clients.is_empty() {
                     let width = clients.iter().map(|&index| boxes[index].width).fold(0.0, f64::max);
@@ -310,9 +314,9 @@ fn are_apart(boxes: &[Rect], area: Rect) -> bool {
 /// Like [`place_tiers`], from top to bottom.
 fn place_rows(tiers: &[Vec<usize>], boxes: &mut [Rect], area: Rect, max_unwrapped: usize) -> Option<()> {
     boxes.iter_mut().for_each(|it| *it = it.transposed());
-    place_tiers(tiers, boxes, area.transposed(), max_unwrapped)?;
+    let placed = place_tiers(tiers, boxes, area.transposed(), max_unwrapped);
     boxes.iter_mut().for_each(|it| *it = it.transposed());
-    Some(())
+    placed
 }
 
 /// Places tiers from left to right, if they fit. Those with more than `max_unwrapped` nodes may wrap.

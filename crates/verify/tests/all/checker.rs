@@ -5,7 +5,7 @@ use faultline_verify::{Checker, LessonCheck};
 
 fn puzzle(shows: &str) -> Lesson {
     let text = content::read_content_file("puzzles/two-crowns.md");
-    compile("two-crowns.md", &text.replace("shows: [election]", &format!("shows: [{shows}]"))).unwrap()
+    compile("two-crowns.md", &text.replace("shows: [election", &format!("shows: [{shows}"))).unwrap()
 }
 
 #[test]
