@@ -167,7 +167,7 @@ impl PropNeeds {
         let mut foot = if art < MIN_ART { 0.0 } else { art * 0.06 };
         if stance == Stance::OnDisc {
             let rim = art * (DISC_SCALE - 1.0) / 2.0 + 2.0;
-            let votes = if self.has_crown { props.crown_height() * 0.8 } else { 0.0 };
+            let votes = if self.has_crown || has_buttons { props.crown_height() * 0.8 } else { 0.0 };
             (half_width, head, foot) = (half_width.max(art / 2.0 + rim), head.max(rim + votes), rim);
         }
         props.machine = point(2.0 * half_width, head + body + foot);
@@ -375,7 +375,9 @@ impl Props {
         };
         let top_center = self.top_center(base);
         let x = top_center.x + if matches!(corner, 0 | 3) { -self.reach } else { self.reach };
-        let y = top_center.y + self.radius + 2.0 + if corner > 1 { MIN_HANDLE_DISTANCE } else { 0.0 };
+        // A small disc has no room beside it, so its buttons sit on its shoulders.
+        let drop = if self.stance == Stance::OnDisc && !self.is_roomy() { 0.0 } else { self.radius + 2.0 };
+        let y = top_center.y + drop + if corner > 1 { MIN_HANDLE_DISTANCE } else { 0.0 };
         self.buttons[button as usize].then_some(point(x, y))
     }
 

@@ -294,7 +294,7 @@ impl Composer<'_> {
         let limit =
             if style.form == Form::Tall { indent } else { area.width - needs.width * 1.1 - right_reach };
         // Beside screens, the corridor is the only ground for the Partition and Heal buttons.
-        let ground = if has_screens && needs.has_partition { BUTTON_SIZE + 6.0 } else { 0.0 };
+        let ground = if has_screens { BUTTON_SIZE + 6.0 } else { 0.0 };
         let x = area.x + indent.min(limit).max(left_reach + ground);
 
         // The rows leave room for messages between them, unless that makes them too low.
