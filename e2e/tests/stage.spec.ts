@@ -65,7 +65,9 @@ async function closeTool(player: Player, name: string) {
   await expect(player.stage.getByRole('group', { name, exact: true })).toHaveCount(0);
 }
 
-async function selectLayout(player: Player, name: string) {
+/** Switches the layout. With reduced motion, the machines are in their new places at once. */
+async function selectLayout(player: Player, name: string, reducedMotion: 'reduce' | null = 'reduce') {
+  await player.stage.page().emulateMedia({ reducedMotion });
   const row = await openTool(player, 'View');
   await row.getByRole('combobox', { name: 'Layout' }).selectOption(name);
 }
@@ -163,6 +165,18 @@ test('partition groups can be assigned with number keys', async ({ page, player 
     ...between(['S2', 'S3'], ['S4', 'S5']),
   ].sort();
   await expect.poll(() => cuts(player)).toEqual(expected);
+});
+
+test('machines glide to their places in a new layout', async ({ player }) => {
+  await player.openSandbox('raft', '?at=30');
+  const places = await player.node('S1').evaluateHandle((node) => {
+    const [sprite, seen] = [node.parentElement!, new Set<string | null>()];
+    new MutationObserver(() => seen.add(sprite.getAttribute('transform'))).observe(sprite, { attributes: true });
+    return seen;
+  });
+  await selectLayout(player, 'chain', null);
+  // A frame counts for at most 50 ms, so a slow machine shows as many places.
+  await expect.poll(() => places.evaluate((seen) => seen.size)).toBeGreaterThan(5);
 });
 
 // The scene's own tests cover every layout. This checks that the browser draws one where they expect it.
