@@ -128,9 +128,7 @@ fn place_with(
             _ => continue,
         }
         let is_lost = !is_live(&message);
-        // A stream freezes where it is. Lining it up would carry messages past the cut that stops them.
-        let is_in_stream = layout.dots.is_some() && !message.tappable;
-        let is_resting = scene.paused && !is_in_stream && matches!(message.travel, Travel::Moving(..));
+        let is_resting = is_resting(layout, scene, message);
         let is_sparse = layout.dots.is_none() && live <= MAX_ENVELOPES;
         let wants_label = is_sparse || message.tappable && scene.paused;
         let largest =
@@ -156,7 +154,11 @@ fn place_with(
         };
         let fit = |envelope: Envelope| {
             let shape = envelope.bounds(ems).shifted(Point::default().moved(envelope.pivot(ems), -1.0));
-            Some((envelope, room(shape, is_resting || is_lost)?))
+            let (bounds, t) = room(shape, is_resting || is_lost)?;
+            // A dot on its own wire says more than an envelope beside another, unless it has to be tapped.
+            let misleads =
+                is_resting && !message.tappable && is_off_wire(layout, &wire, bounds.inflated(12.0));
+            (!misleads).then_some((envelope, (bounds, t)))
         };
         // A label below its envelope is narrower, which suits the corridor of a docked figure.
         let has_other_shape = largest.is_large || layout.dock.is_some();
@@ -207,6 +209,13 @@ fn place_with(
     }
     background.append(&mut traffic.items);
     Traffic { items: background, ..traffic }
+}
+
+/// Returns `true` if a message lines up with the others on its wire, because time is paused.
+fn is_resting(layout: &Layout, scene: &Scene, message: &Message) -> bool {
+    // A stream freezes where it is. Lining it up would carry messages past the cut that stops them.
+    let is_in_stream = layout.dots.is_some() && !message.tappable;
+    scene.paused && !is_in_stream && matches!(message.travel, Travel::Moving(..))
 }
 
 /// Returns the lane of a dropped message. It stays, so it falls clear of both directions of its link.

@@ -447,7 +447,9 @@ impl Props {
             match self.disc(base) {
                 Some(disc) => {
                     pen.rect("disc", disc, disc.width / 2.0);
-                    draw_ring(pen, node, disc);
+                    // A ring along the rim would hide the timer.
+                    let feet = point(art.center().x, art.y + art.height * 0.87);
+                    draw_ring(pen, node, Rect::around(feet, art.width * 0.86, art.height * 0.24));
                 }
                 None => draw_ground(pen, node, art),
             }

@@ -291,11 +291,14 @@ pub(crate) fn add_arcs(layout: &mut Layout, needs: &Requirements) {
         } else {
             (length * 0.14).clamp(18.0, 38.0)
         };
+        let is_triangle = is_in_cluster && may_double;
         let arcs = [rise, rise * 0.6, 0.0]
             .into_iter()
-            .filter(|&rise| is_straight && (rise == 0.0 || may_double && length >= 70.0 && rise >= 18.0))
+            .filter(|&rise| {
+                is_straight && (rise == 0.0 || may_double && (is_triangle || length >= 70.0) && rise >= 18.0)
+            })
             .map(|rise| [[from, to], [to, from]].map(|ends| fitted(Wire::between(ends, rise))))
-            .find(|pair| pair.iter().all(is_clear));
+            .find(|pair| is_triangle || pair.iter().all(is_clear));
         let shared =
             || fitted(if cluster_size > 0 && is_straight { Wire::between([from, to], 0.0) } else { *wire });
         let [there, back] = arcs.unwrap_or_else(|| [shared(), shared().reversed()]);

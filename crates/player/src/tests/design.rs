@@ -201,6 +201,18 @@ fn a_demonstration_plays_a_near_miss_and_then_a_survivor() {
     }
 }
 
+#[test]
+fn skipping_ends_on_the_attack_that_was_being_watched() {
+    let lesson = Arc::new(faultline_course::content::lesson("raft-elections").unwrap().unwrap());
+    let step = lesson.steps.iter().position(|step| step.design.is_some()).unwrap();
+    let mut driver = Driver::new(&lesson, step).unwrap();
+    driver.send(DesignInput::Propose([0, 2].into())).unwrap();
+    driver.send(DesignInput::Press(DesignAction::Release)).unwrap();
+    driver.send(DesignInput::Press(DesignAction::SkipToEnd)).unwrap();
+    assert_eq!(state(&driver).phase(), DesignPhase::Survived);
+    assert_eq!(driver.scene().banner.unwrap().text, "Each term has at most one winner");
+}
+
 fn defense_puzzle() -> Arc<Lesson> {
     Arc::new(Lesson { puzzle: Some(Puzzle::default()), ..Arc::unwrap_or_clone(solved()) })
 }

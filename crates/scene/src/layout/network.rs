@@ -145,7 +145,11 @@ impl Composer<'_> {
         let mut earlier =
             self.precedent.iter().flat_map(|it| &it.cards).filter_map(|it| it.size.props.device);
         match machines {
-            _ if machines == self.needs.nodes.len() || self.canvas.is_phone() => f64::INFINITY,
+            _ if machines == self.needs.nodes.len() => f64::INFINITY,
+            _ if self.canvas.is_phone() && *self.arrangement == Arrangement::Cluster => {
+                self.canvas.height * 0.47
+            }
+            _ if self.canvas.is_phone() => f64::INFINITY,
             _ if let Some(screen) = earlier.find(|it| it.user.is_none()) => screen.size.y,
             0 => f64::INFINITY,
             1 | 2 => self.canvas.height * 0.65,

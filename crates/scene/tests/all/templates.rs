@@ -41,6 +41,18 @@ fn a_cluster_of_three_to_seven_has_full_size_machines_on_discs_in_every_window()
 }
 
 #[test]
+fn every_side_of_a_triangle_has_a_lane_for_each_direction() {
+    let mut scene = servers(3);
+    scene.nodes.push(node(3, "client", "A client with a long name", Body::Ana, "", vec![]));
+    send(&mut scene, 1, 2, "A long label for a short wire", 50);
+    for window in WINDOWS {
+        let frame = draw(Arrangement::Cluster, &scene, window);
+        let wires = frame.items.iter().filter(|item| matches!(item.key, Key::Wire(..)));
+        assert_eq!(wires.map(|wire| wire.marks.len()).collect::<Vec<_>>(), [2; 3], "{window}");
+    }
+}
+
+#[test]
 fn a_map_has_a_wide_and_a_tall_form() {
     let (arrangement, scene) = (map(&["S1 S2", "S1 S3|S9"], &["S1", "S3 S2"]), servers(3));
     let [s1, s2, s3] = places(draw(arrangement.clone(), &scene, Window::LAPTOP));

@@ -69,7 +69,8 @@ impl Showing {
     pub fn judge(&mut self) -> bool {
         let is_same =
             |other: &&Attack| other.timeline.interventions() == self.attack().timeline.interventions();
-        self.judged = self.index + self.attacks[self.index..].iter().take_while(is_same).count();
+        let seen = self.index + self.attacks[self.index..].iter().take_while(is_same).count();
+        self.judged = self.judged.max(seen);
         self.judged == self.attacks.len()
     }
 
@@ -109,9 +110,10 @@ impl Showing {
         cx.commands.push(Command::Load(Box::new(timeline)));
     }
 
-    /// Jumps to the last frame of the last attack.
+    /// Jumps to the last frame of the attack on the stage, and counts the rest as seen. The end of another attack would
+    /// seem to undo what this one has shown.
     pub fn skip_all(&mut self, cx: &mut Context) {
-        (self.index, self.played) = (self.attacks.len() - 1, 0);
+        self.judged = self.attacks.len();
         self.skip_attack(cx);
     }
 
