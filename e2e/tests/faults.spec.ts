@@ -287,7 +287,9 @@ test('crashing a server, skewing a clock and dropping a message each take two ta
       x: x + width / 2 + 40 * Math.cos((step * Math.PI) / 8),
       y: y + height / 2 + 40 * Math.sin((step * Math.PI) / 8),
     }));
-    return around.find(({ x, y }) => document.elementFromPoint(x, y)?.matches('.stage-field, .link *'))!;
+    // The browser moves a tap onto a machine that is within a few pixels.
+    const isGround = (x: number, y: number) => document.elementFromPoint(x, y)?.matches('.stage-field, .link *');
+    return around.find(({ x, y }) => [-10, 10].every((dx) => isGround(x + dx, y - 10) && isGround(x + dx, y + 10)))!;
   });
   await page.touchscreen.tap(miss.x, miss.y);
   await player.menuItem('Drop').tap();

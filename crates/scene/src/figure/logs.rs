@@ -127,6 +127,7 @@ impl FigureNeeds {
         let is_small = matches!(count, 1 | 2) && logs.rows.len() == 2 && scene.nodes.len() == 3;
         let least = if is_small { SMALL_ROW_WIDTH } else { MIN_ROW_WIDTH };
         raise(&mut self.dock.width, (count as f64 * pitch).max(least).min(MAX_ROW_WIDTH));
+        self.dock.has_cuts |= scene.handles.iter().any(|it| matches!(it.gesture, crate::Gesture::Cut(..)));
         self.dock.has_partition |= crate::buttons::find(scene, &[crate::Gesture::Partition]).is_some();
         if logs.rows.iter().filter_map(|row| scene.node(row.node)).any(|head| scene.has_loose_requests(head))
         {

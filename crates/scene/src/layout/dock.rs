@@ -49,6 +49,8 @@ pub(crate) struct DockNeeds {
     pub footer: f64,
     /// Whether the stage has a Partition button, which goes below a lone client.
     pub has_partition: bool,
+    /// Whether a wire can be cut, which brings up the Heal button.
+    pub has_cuts: bool,
 }
 
 /// The room for a docked figure.
@@ -294,7 +296,8 @@ impl Composer<'_> {
         let limit =
             if style.form == Form::Tall { indent } else { area.width - needs.width * 1.1 - right_reach };
         // Beside screens, the corridor is the only ground for the Partition and Heal buttons.
-        let ground = if has_screens { BUTTON_SIZE + 6.0 } else { 0.0 };
+        let ground =
+            if has_screens && (needs.has_partition || needs.has_cuts) { BUTTON_SIZE + 6.0 } else { 0.0 };
         let x = area.x + indent.min(limit).max(left_reach + ground);
 
         // The rows leave room for messages between them, unless that makes them too low.
