@@ -29,7 +29,7 @@ const MAX_GROUP: usize = 8;
 pub(crate) const MAX_WIRES: usize = 66;
 /// The factor by which a figure that has the stage to itself grows taller than it needs to be.
 const MAX_STRETCH_ALONE: f64 = 1.3;
-/// The templates that [`Arrangement::Auto`] stands for, and that replace one that doesn't fit. The first to fit is used.
+/// The fallback templates, tried in order for [`Arrangement::Auto`] or when a named template doesn't fit.
 static DEFAULTS: [Arrangement; 5] =
     [Arrangement::Rows, Arrangement::Sites, Arrangement::Auto, Arrangement::Tiers(vec![]), Arrangement::Grid];
 const BAND_HEIGHT: f64 = 46.0;
