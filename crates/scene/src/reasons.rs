@@ -41,7 +41,7 @@ impl Frame {
             if let Some(item) =
                 bubble.or_else(|| if is_first { None } else { ground.bare_answer(node, card, reason) })
             {
-                ground.obstacles.push(item.bounds.inflated(2.0));
+                ground.obstacles.push(item.bounds.inflated(3.0));
                 self.obstacles.push(item.bounds);
                 self.items.push(item);
             } else if is_first && !self.draw_in_band(layout, scene, node, reason) {

@@ -153,6 +153,18 @@ impl Style {
         (width, height, width_with(CORRIDOR.0 + self.gap - 3.0) > max_width)
     }
 
+    /// Returns the widest that each column has been, so that vertices stay put, or its present size if that's all that fits.
+    fn column_sizes(self, graph: &Graph, needs: &FigureNeeds, width: f64) -> Vec<[f64; 2]> {
+        let widest = &needs.graph.columns;
+        let with_corridors: f64 = widest.iter().map(|&column| self.column_width(column) + CORRIDOR.0).sum();
+        if with_corridors - CORRIDOR.0 <= width + 0.5 {
+            return widest.clone();
+        }
+        let mut present = FigureNeeds::new(needs.kind);
+        present.include_graph(graph);
+        present.graph.columns
+    }
+
     /// Draws everything but the vertices. Returns the text alternative, and the bounds of each vertex.
     fn draw_graph(
         self,
@@ -168,10 +180,10 @@ impl Style {
             let line = Rect { height: 17.0, ..header.take_top(self.header()) };
             pen.text("dim", line, Align::Left, Font::bold(14.0), &graph.title);
         }
+        let sizes = self.column_sizes(graph, needs, rest.width);
         let needs = &needs.graph;
-        let widths = || needs.columns.iter().map(|&column| self.column_width(column));
-        let (spare, corridors) =
-            (rest.width - widths().sum::<f64>(), needs.columns.len().saturating_sub(1) as f64);
+        let widths = || sizes.iter().map(|&column| self.column_width(column));
+        let (spare, corridors) = (rest.width - widths().sum::<f64>(), sizes.len().saturating_sub(1) as f64);
         let corridor = (spare / corridors.max(1.0)).min(CORRIDOR.1 + needs.edge_label * HEADING.size);
         if corridor < CORRIDOR.0 - 0.5 && corridors > 0.0 {
             pen.clip(tr!("the graph"));
