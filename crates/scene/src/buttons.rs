@@ -4,8 +4,8 @@ use faultline_i18n::tr;
 
 use crate::frame::drawn_wire;
 use crate::geometry::{Point, Rect, point};
+use crate::layout::CardSlot;
 use crate::mark::{Align, Pen, Shape};
-use crate::props::Button;
 use crate::{Font, Gesture, Handle, Item, Key, Layout, Scene};
 
 const FONT: Font = Font::bold(14.0);
@@ -42,14 +42,14 @@ pub(crate) fn item(handle: &Handle, at: Point, bounds: Rect, mut pen: Pen, label
 /// Returns the Partition and Heal buttons, and adds them to `obstacles`. `crack` is the middle line of the crack, if any.
 pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: &mut Vec<Rect>) -> Vec<Item> {
     let (area, mut items) = (layout.regions.area, vec![]);
+    if find(scene, &[Gesture::Partition, Gesture::Heal]).is_some() {
+        // The buttons on a disc's shoulders are at the very edge of its card.
+        let centers = layout.cards.iter().filter(|slot| slot.style.has_disc).flat_map(CardSlot::buttons);
+        obstacles.extend(centers.map(|at| Rect::around(at, BUTTON_SIZE, BUTTON_SIZE)));
+    }
     for (gesture, label) in [(Gesture::Partition, tr!("Partition")), (Gesture::Heal, tr!("Heal"))] {
         let Some(handle) = find(scene, &[gesture]) else { continue };
         let is_heal = gesture == Gesture::Heal;
-        // The buttons on a disc's shoulders are at the very edge of its card.
-        for slot in layout.cards.iter().filter(|slot| slot.style.has_disc) {
-            let centers = Button::ALL.into_iter().filter_map(|it| slot.size.props.button(slot.base(), it));
-            obstacles.extend(centers.map(|at| Rect::around(at, BUTTON_SIZE, BUTTON_SIZE)));
-        }
         let labeled =
             Rect::around(Point::default(), (FONT.width(label) + 14.0).max(BUTTON_SIZE), BUTTON_SIZE);
         // On a crowded stage, a button is only its icon.

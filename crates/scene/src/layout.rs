@@ -17,6 +17,7 @@ use crate::bubble_slots::BubbleSlots;
 use crate::card::{self, Size};
 use crate::figure::{self, FigureNeeds, HostedNodes};
 use crate::geometry::{Point, Rect, point, rect};
+use crate::props::Button;
 use crate::requirements::{LinkNeeds, MANY_MESSAGES, NodeNeeds};
 use crate::screen::{self, ScreenSize};
 use crate::waiting::{self, WaitingArea};
@@ -103,6 +104,16 @@ impl CardSlot {
     /// Returns the point that the node and its props stand on.
     pub fn base(&self) -> Point {
         self.style.base(self.size, self.bounds)
+    }
+
+    /// Returns the middle of a button, if the card has room for it.
+    pub fn button(&self, button: Button) -> Option<Point> {
+        self.size.props.button(self.base(), button)
+    }
+
+    /// Returns the middle of each button that the card has room for.
+    pub fn buttons(&self) -> impl Iterator<Item = Point> {
+        Button::ALL.into_iter().filter_map(|button| self.button(button))
     }
 }
 
@@ -337,7 +348,7 @@ impl<'n> Composer<'n> {
     fn compose(&self) -> Layout {
         let mut layout = self.apply();
         if layout.flaws.is_incomplete() {
-            for default in &DEFAULTS {
+            for default in DEFAULTS.iter().filter(|it| *it != self.arrangement) {
                 let other = layout.flaws.is_incomplete().then(|| self.with(default).apply());
                 layout = other.filter(|it| it.flaws.serious() < layout.flaws.serious()).unwrap_or(layout);
             }

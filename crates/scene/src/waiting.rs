@@ -9,8 +9,8 @@ use faultline_model::{MsgId, NodeId, Prominence};
 use crate::buttons::{self, is_hinted};
 use crate::envelope::Envelope;
 use crate::geometry::{Point, Rect, point, rect};
+use crate::layout::CardSlot;
 use crate::mark::{Align, Pen};
-use crate::props::Button;
 use crate::wire::{Wire, interpolate};
 use crate::{Font, Gesture, Item, Key, Layout, MIN_HANDLE_DISTANCE, Message, Scene, Travel, messages};
 
@@ -98,12 +98,7 @@ impl WaitingArea {
             2.0 * own + if own > 12.0 && others().any(|(_, it)| distance(it, at) < own) { 60.0 } else { 0.0 }
         };
         // The ✕ is smaller than a finger, so it can be clear of a machine's button and still too close to it.
-        let centers: Vec<Point> = layout
-            .cards
-            .iter()
-            .flat_map(|slot| Button::ALL.map(|it| slot.size.props.button(slot.base(), it)))
-            .flatten()
-            .collect();
+        let centers: Vec<Point> = layout.cards.iter().flat_map(CardSlot::buttons).collect();
         let penalty = |at: Point| {
             let cross = at.moved(drop_offset(envelope(layout)), 1.0);
             stray(at)

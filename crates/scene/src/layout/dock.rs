@@ -20,7 +20,7 @@ use super::{CardSlot, Composer, Layout};
 use crate::buttons::BUTTON_SIZE;
 use crate::card::{self, Detail, Form, Size};
 use crate::geometry::{Point, Rect, point, rect};
-use crate::props::{Button, PropNeeds};
+use crate::props::PropNeeds;
 use crate::requirements::NodeNeeds;
 use crate::wire::Wire;
 use crate::{Arrangement, Density, Font, annotations, figure};
@@ -353,11 +353,11 @@ impl Composer<'_> {
         }
         let width = self.bare_width(index, slot.style);
         let (spare, base) = ((slot.bounds.width - width).max(0.0) / 2.0, slot.base());
-        let buttons = Button::ALL.map(|button| slot.size.props.button(base, button));
-        if buttons.iter().flatten().all(|at| at.x > base.x) {
+        let buttons = slot.buttons().collect::<Vec<_>>();
+        if buttons.iter().all(|at| at.x > base.x) {
             slot.footprint.take_left(spare);
         }
-        if buttons.iter().flatten().all(|at| at.x < base.x) {
+        if buttons.iter().all(|at| at.x < base.x) {
             slot.footprint.take_right(spare);
         }
         slot

@@ -24,11 +24,13 @@ pub(super) fn grow(
     let roomy = if needs.is_pair() { ROOMY_ART } else { COMFORTABLE_ART };
     let wanted = precedent.map_or(roomy, |it| smallest_drawing(it).max(canvas.least_art()).min(roomy));
     let mut layout = with_height(precedent.map_or(canvas.height, Layout::height));
+    let mut tried = layout.height();
     // Comfort is worth less of the text's room than a picture that works at all.
     for height in [0.5, 1.0].map(|share| (canvas.height + share * canvas.spare_height).min(TWO_LEVEL_HEIGHT))
     {
         let is_cramped = smallest_drawing(&layout) < wanted || layout.flaws.serious() != Flaws::default();
-        if height > layout.height() && is_cramped {
+        if height > tried && is_cramped {
+            tried = height;
             let taller = with_height(height);
             let has_grown = smallest_drawing(&taller).min(wanted) > smallest_drawing(&layout);
             let is_congested = layout.flaws.hides_wires() && !needs.waiting_areas.is_empty();
@@ -47,9 +49,8 @@ pub(super) fn grow(
 pub(super) fn fixed(needs: &Requirements, arrangement: &Arrangement) -> Option<f64> {
     let figure = needs.figure.as_ref();
     match (arrangement, figure.map(|it| it.kind)) {
-        (Arrangement::Sites, _) | (_, Some(FigureKind::Locks | FigureKind::Letters | FigureKind::Limits)) => {
-            Some(TWO_LEVEL_HEIGHT)
-        }
+        (Arrangement::Sites, _) => Some(TWO_LEVEL_HEIGHT),
+        _ if figure.is_some_and(|it| !it.can_stretch()) => Some(TWO_LEVEL_HEIGHT),
         (Arrangement::Hub, Some(FigureKind::Logs)) => Some(CROWDED_HEIGHT),
         _ => (needs.card_margin > 0.0 || figure?.is_below_screen()).then_some(CROWDED_HEIGHT),
     }

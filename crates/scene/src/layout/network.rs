@@ -332,9 +332,7 @@ impl Composer<'_> {
         let slot = |index: usize| self.card_slot(index, bounds[index], styles[index], sizes[index]);
         let cards: Vec<CardSlot> = (0..bounds.len()).map(slot).collect();
         for (old, new) in self.precedent.iter().flat_map(|it| &it.cards).zip(&cards) {
-            let shift = |it| {
-                Some(old.size.props.button(old.base(), it)?.distance(new.size.props.button(new.base(), it)?))
-            };
+            let shift = |it| Some(old.button(it)?.distance(new.button(it)?));
             let distance =
                 Button::ALL.into_iter().filter_map(shift).fold(old.place().distance(new.place()), f64::max);
             flaws.movement = flaws.movement.max((distance / (MIN_HANDLE_DISTANCE / 2.0)) as usize);
