@@ -141,8 +141,8 @@ pub enum Act<N = String, P = Peer, M = MessageRef, T = TimerRef> {
 
     /// Stops a message where it is. It waits there until it's delivered or dropped.
     Catch(M),
-    /// Sets one of the protocol's [live knobs](faultline_model::Protocol::LIVE_KNOBS), by name and value. Only later
-    /// events are affected.
+    /// Sets one of the protocol's [live knobs](faultline_model::Protocol::LIVE_KNOBS), or the network's `loss` or
+    /// `latency`, by name and value. Only later events are affected.
     Tune(String, String),
 }
 

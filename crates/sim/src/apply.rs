@@ -52,10 +52,7 @@ impl System {
             Action::Delay(msg_id, delay) => self.find_message(*msg_id).map(|slot| self.delay(slot, *delay)),
             Action::Duplicate(msg_id) => self.find_message(*msg_id).map(|slot| self.duplicate(slot)),
             Action::Catch(msg_id) => self.catch(self.find_message(*msg_id)?),
-            Action::Tune(knob, value) => {
-                self.protocol.tune(knob, value).map_err(ActionError)?;
-                Ok(self.record_at(EventKind::Tuned, NodeId(0)))
-            }
+            Action::Tune(knob, value) => self.tune(knob, value),
             Action::Cut(from, to) => self.set_cut(*from, *to, true),
             Action::Heal(from, to) => self.set_cut(*from, *to, false),
             Action::Partition(groups) => self.partition(groups),

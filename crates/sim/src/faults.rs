@@ -1,7 +1,9 @@
 //! Message, link and node faults.
 
+use std::rc::Rc;
+
 use faultline_i18n::{msg, tr};
-use faultline_model::{Duration, NodeId, Probability, sort};
+use faultline_model::{Duration, NodeId, Params, Probability, sort};
 
 use crate::event::EventKind;
 use crate::network::LinkState;
@@ -124,6 +126,17 @@ impl System {
         self.check_link(from, to)?;
         self.links.update(from, to, update);
         Ok(self.record_on_link(EventKind::LinkSet, from, to))
+    }
+
+    /// Sets the default loss or latency of all links, or else one of the protocol's live knobs.
+    pub(crate) fn tune(&mut self, knob: &str, value: &str) -> Result<Event, ActionError> {
+        if matches!(knob, "loss" | "latency") {
+            let environment = &mut Rc::make_mut(&mut self.cluster).environment;
+            environment.set(knob, value).map_err(|error| ActionError(error.to_string()))?;
+        } else {
+            self.protocol.tune(knob, value).map_err(ActionError)?;
+        }
+        Ok(self.record_at(EventKind::Tuned, NodeId(0)))
     }
 
     pub(crate) fn set_loss(

@@ -26,6 +26,23 @@ fn paused_node_processes_queued_inputs_on_resume() {
 }
 
 #[test]
+fn tuning_the_network_affects_only_later_messages() {
+    let mut world = World::new(setup(3, Environment::default()));
+    let tune = |knob: &str, value: &str| Action::Tune(knob.to_owned(), value.to_owned());
+    let request = |client: u16| Action::Invoke(NodeId(client), "add 1".to_owned());
+    world.apply(&request(3)).unwrap();
+    assert!(world.apply(&tune("loss", "most")).is_err());
+    for action in [tune("loss", "100%"), tune("latency", "constant 1s"), request(4)] {
+        world.apply(&action).unwrap();
+    }
+    let fate = |client: u16| {
+        let message = world.in_flight().into_iter().find(|it| it.from.node == NodeId(client)).unwrap();
+        (message.will_be_lost, message.due > Time(100_000))
+    };
+    assert_eq!((fate(3), fate(4)), ((false, false), (true, true)));
+}
+
+#[test]
 fn simultaneous_operations_are_ordered_by_event() {
     let mut world = World::new(setup(3, Environment::default()));
     let invoke = |world: &mut World<common::Toy>, client: u16| {
