@@ -2,7 +2,7 @@
 
 use faultline_i18n::{tr, trn};
 use faultline_model::{Duration, NodeId};
-use faultline_sim::{AnyWorld, NodeView};
+use faultline_sim::AnyWorld;
 
 use crate::transition::{Bounds, Request};
 
@@ -91,7 +91,8 @@ pub(crate) fn symmetry_classes(
 ///
 /// Requests go to clients if any accept operations, and to servers otherwise. Nodes are chosen round-robin,
 /// each starting one entry further into its operation list, so two requests typically give a write at one
-/// node and a read at another. Returns an empty list if no node accepts operations.
+/// node and a read at another. An operation that repeats gets a new value, since equal values never conflict.
+/// Returns an empty list if no node accepts operations.
 pub fn default_requests(world: &dyn AnyWorld, count: usize) -> Vec<Request> {
     let view = world.view();
     let candidates = || view.nodes.iter().filter(|node| !node.operations.is_empty());
@@ -100,16 +101,39 @@ pub fn default_requests(world: &dyn AnyWorld, count: usize) -> Vec<Request> {
     let rounds =
         (0..).flat_map(|round| targets.iter().enumerate().map(move |(offset, node)| (round + offset, node)));
     let chosen = rounds.take(if targets.is_empty() { 0 } else { count });
-    let request = |(index, node): (usize, &&NodeView)| {
-        let op = node.operations[index % node.operations.len()].clone();
-        Request { node: node.node, op }
-    };
-    chosen.map(request).collect()
+    let mut examples: Vec<&String> = vec![];
+    let mut requests = vec![];
+    for (index, node) in chosen {
+        let example = &node.operations[index % node.operations.len()];
+        let repeats = examples.iter().filter(|earlier| **earlier == example).count();
+        examples.push(example);
+        let forms = world.forms(node.node);
+        let has_value =
+            forms.iter().any(|form| form.example == *example && form.template.ends_with("{value}"));
+        let op = if repeats > 0 && has_value { with_other_value(example, repeats) } else { example.clone() };
+        requests.push(Request { node: node.node, op });
+    }
+    requests
+}
+
+/// Replaces the value at the end of `operation`: "write x=1" becomes "write x=2", and "propose A" "propose B".
+fn with_other_value(operation: &str, offset: usize) -> String {
+    let (head, value) = operation.split_at(operation.rfind([' ', '=']).map_or(0, |index| index + 1));
+    match value.parse::<usize>() {
+        Ok(number) => format!("{head}{}", number + offset),
+        Err(_) => format!("{head}{}", ('A'..='Z').nth(offset).unwrap_or('Z')),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn other_values_keep_their_type() {
+        assert_eq!(with_other_value("write x=1", 2), "write x=3");
+        assert_eq!(with_other_value("propose A", 1), "propose B");
+    }
 
     #[test]
     fn description_lists_every_bound() {
