@@ -34,7 +34,7 @@
   // The prerendered page is only accurate for a first visit in English with no URL parameters. After a
   // crash, visit.js has left a record in the history entry.
   const isPlainVisit = !location.search && !location.hash && !history.state?.faultline;
-  if (isEnglish && isPlainVisit && readStorage('faultline.details') !== 'open' && !hasProgress()) {
+  if (isEnglish && isPlainVisit && !hasProgress()) {
     root.classList.add('first');
   }
 

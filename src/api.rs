@@ -11,8 +11,6 @@ mod records;
 mod search;
 mod subscribe;
 
-use std::sync::Arc;
-
 use faultline_chunk::chunk;
 use faultline_sim::{Timeline, WorldView};
 use js_sys::{Function, Object, Promise, Reflect};
@@ -23,8 +21,8 @@ use web_sys::MessageEvent;
 
 pub use self::post::emit;
 use crate::session::{
-    Controller, CurrentLesson, CurrentRun, LessonStatus, Navigator, Playback, RunEditor, ViewMode,
-    use_controller, use_current_lesson, use_editor, use_navigator, use_playback, use_run, use_view_mode,
+    Controller, CurrentLesson, CurrentRun, LessonStatus, Navigator, Playback, RunEditor, use_controller,
+    use_current_lesson, use_editor, use_navigator, use_playback, use_run,
 };
 use crate::ui::widgets::{ThemeState, use_theme, when_fetched};
 use crate::ui::*;
@@ -73,7 +71,6 @@ struct Page {
     navigator: Navigator,
     playback: Playback,
     editor: RunEditor,
-    mode: ViewMode,
     controller: Controller,
     lesson: CurrentLesson,
     theme_state: ThemeState,
@@ -83,12 +80,8 @@ struct Page {
 
 impl Page {
     /// Returns the world at the cursor, without the lesson's simplified labels.
-    fn view(self) -> Arc<WorldView> {
-        if self.mode.shows_details() {
-            self.run.view()
-        } else {
-            Arc::new(self.run.with_timeline(Timeline::view).unwrap_or_default())
-        }
+    fn view(self) -> WorldView {
+        self.run.with_timeline(Timeline::view).unwrap_or_default()
     }
 }
 
@@ -120,7 +113,6 @@ fn fetch_and_install(height: Option<Signal<f64>>) {
         navigator: use_navigator(),
         playback: use_playback(),
         editor: use_editor(),
-        mode: use_view_mode(),
         controller: use_controller(),
         lesson,
         theme_state: use_theme(),

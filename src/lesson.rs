@@ -19,7 +19,6 @@ mod experiment;
 mod footer;
 mod goals;
 mod incidents;
-mod knobs;
 mod map;
 mod paging;
 mod panels;
@@ -31,6 +30,7 @@ mod prose;
 mod puzzle;
 mod review_card;
 mod rule_card;
+mod sandbox;
 mod scroll;
 mod slides;
 mod status;
@@ -48,6 +48,7 @@ pub use place::Place;
 pub use player::LessonPlayer;
 pub use puzzle::fetch_campaign;
 pub use review_card::{ReviewHost, review_card};
+pub use sandbox::Sandbox;
 use serde::de::DeserializeOwned;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -58,7 +59,7 @@ use crate::platform::location::collection;
 use crate::platform::progress::ProgressStore;
 use crate::session::{StepDirection, use_startup, use_view_mode};
 use crate::shell::keys;
-use crate::ui::widgets::{LazyPane, lazy, lazy_from};
+use crate::ui::widgets::{lazy, lazy_from};
 use crate::ui::*;
 
 /// The pane for a built-in lesson.
@@ -81,6 +82,7 @@ pub fn EmbeddedLessonPane(slug: String, #[prop(optional_no_strip)] step: Option<
     let player = lesson.player;
     keys::on_page_key(move |direction| {
         !mode.is_presenting()
+            && !mode.shows_details()
             && matches!(player.get(), Some(Ok(player)) if paging::turn_lesson(player, direction))
     });
     render_lesson(&slug, lesson)
@@ -182,7 +184,7 @@ pub async fn fetch(slug: &str) -> Result<Lesson, String> {
 }
 
 async fn fetch_from(directory: &str, slug: &str) -> Result<Lesson, String> {
-    let lesson = read(directory, slug).await?;
+    let lesson: Lesson = read(directory, slug).await?;
     fetch_code(
         &lesson,
         if prerender::is_deferring_downloads() { LessonPart::FirstStep } else { LessonPart::Steps },
@@ -217,8 +219,8 @@ pub async fn fetch_code(lesson: &Lesson, scope: LessonPart) -> Result<(), String
     Ok(())
 }
 
-/// Downloads the lesson of the page `<directory>/<slug>/` in the active language, or else in English.
-pub async fn read(directory: &str, slug: &str) -> Result<Lesson, String> {
+/// Downloads the lesson or sandbox of the page `<directory>/<slug>/` in the active language, or else in English.
+pub async fn read<T: DeserializeOwned>(directory: &str, slug: &str) -> Result<T, String> {
     // A slug may come from another site's page; so it must not allow path traversal.
     let known = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     if slug.is_empty() || !slug.chars().all(known) {
@@ -282,26 +284,19 @@ fn missing(why: &str, attempts: RwSignal<u32>) -> View {
 
 /// The text of a lesson that has been loaded, or its slides.
 #[component]
-pub fn Pane(
-    player: LessonPlayer,
-    /// Content to show below the step.
-    #[prop(default = None)]
-    more: Option<LazyPane>,
-) -> impl IntoView {
+pub fn Pane(player: LessonPlayer) -> impl IntoView {
     let mode = use_view_mode();
     provide_context(player);
     worksheet::listen(player);
     move || match mode.is_presenting() {
         true => lazy_from(tr!("The lesson"), move || slides::fetch(player)),
-        false => untrack(|| reading_pane(player, more.as_ref())),
+        false => untrack(|| reading_pane(player)),
     }
 }
 
 /// Renders the lesson for a learner who works through it alone.
-fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
+fn reading_pane(player: LessonPlayer) -> View {
     let screen = Memo::new(move |_| player.with(LessonRunner::screen));
-    // A sandbox replaces its lesson when the settings change.
-    let slug = Memo::new(move |_| player.with(|runner| runner.lesson().slug.clone()));
     let (is_puzzle, is_outage) = (player.lesson().puzzle.is_some(), player.lesson().is_outage());
     let is_end = Memo::new(move |_| screen.get() == Screen::End);
     let pager = Pager::provide(player);
@@ -311,14 +306,10 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
             Screen::Step(0) if is_puzzle => lazy(tr!("The puzzle"), move || puzzle::show_task(player)),
             Screen::End if is_puzzle => lazy(tr!("The end"), move || puzzle::show_result(player)),
             Screen::End if is_outage => lazy(tr!("The end"), move || postmortem::show(player)),
-            Screen::Step(step) => {
-                slug.track();
-                view! { <step::StepScreen player step/> }
-            }
+            Screen::Step(step) => view! { <step::StepScreen player step/> },
             Screen::End => lazy_from(tr!("The end"), move || end::fetch(player)),
         }}
-        {experiment::view(player)}
-        {below.map(|render| render())}
+        {experiment::view(player, is_end)}
         <StorageProblem/>
     };
     let footer = move || (!is_end.get()).then(|| view! { <footer::Footer player pager/> });

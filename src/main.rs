@@ -36,9 +36,6 @@ async fn mount_page() {
     any_spawner::Executor::init_wasm_bindgen().expect("the executor should only be initialized once");
     language::init().await;
     let url = PageUrl::current().await;
-    if url.workbench || shell::details_were_open() {
-        shell::fetch_workbench().await;
-    }
     // Match on the tag as well, because the home page has a section with the same ID.
     if let Ok(Some(outline)) = document().query_selector("pre#course") {
         faultline_course::init_outline(|| outline.text_content().unwrap_or_default());

@@ -38,6 +38,7 @@ mod selection;
 mod stage_effects;
 mod stage_setup;
 mod startup;
+mod suspension;
 mod view_mode;
 
 pub use self::controller::{Controller, Flow, StepDirection, use_controller};
@@ -48,13 +49,14 @@ pub use self::lost_messages::{LostMessage, flight_fraction};
 pub use self::navigator::{Navigator, use_navigator};
 pub use self::playback::{Playback, Speed, start_clock, use_playback};
 use self::publisher::Publisher;
-pub use self::publisher::{Snapshot, ThrottledPane};
+pub use self::publisher::Snapshot;
 pub use self::restrictions::{Feature, Restrictions, use_restrictions};
 pub use self::run::{CurrentRun, use_run};
 pub use self::selection::{Highlights, Selection, Target, use_selection};
 pub use self::stage_effects::{Remark, StageEffects, use_stage_effects};
 pub use self::stage_setup::{StageConfig, StageSetup, use_stage_setup};
 pub use self::startup::{RunPosition, Startup, StartupOptions, use_startup};
+pub use self::suspension::suspend;
 pub use self::view_mode::{ViewMode, use_view_mode};
 use crate::ui::provide_context;
 

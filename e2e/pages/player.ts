@@ -4,24 +4,16 @@ import { type Locator, type Page, expect } from '@playwright/test';
 import type { ActResult, LessonStatus, View } from './api';
 import { type Lesson, type Step, survivor } from './lesson';
 
-/** An item in the menu of a node, message or link. */
-export type MenuItem =
-  | 'Crash' | 'Restart' | 'Restart with empty disk' | 'Pause' | 'Resume' | 'Set clock…' | 'Slow down…'
-  | 'Skew clock +5 s' | 'Skew clock −5 s' | 'Reset clock'
-  | 'Deliver now' | 'Drop' | 'Delay…' | 'Duplicate'
-  | 'Cut' | 'Heal' | 'Cut one way' | 'Lose packets…' | 'Duplicate packets…' | 'Preserve order' | 'Latency…'
-  | 'Drop all like this' | 'Hold all on this link' | 'Release' | 'Bandwidth…' | `Let ${string} through`
-  | 'Write…' | 'Lie…' | 'Stop lying' | 'Remove' | 'Clock' | 'Disk';
-
-/** An item in the Clock or Disk submenu. */
-export type SubmenuItem =
-  | 'Jump clock…' | 'Synchronize clock…'
-  | 'Crash, keep unsynced writes' | 'Disk latency…' | 'Slow the disk…' | 'Fill the disk' | 'Free the disk' | 'Corrupt a record';
-
 export type TransportButton =
   | 'Play' | 'Pause' | 'One event forward' | 'One event back' | 'To the start' | 'To the end';
 
-export type Tab = 'State' | 'Events' | 'Checks' | 'Charts';
+/** The views of the side panel, each with the name of the tab that it's in. */
+const TABS = {
+  Figure: 'Figure', Charts: /^(Figure|Charts)$/, Diagram: 'Sequence', Events: 'Sequence', Compare: 'Sequence', State: 'State',
+  Rules: 'Rules', Properties: 'Checks', 'Model checker': 'Checks', Settings: 'Settings', Sequence: 'Sequence', Checks: 'Checks',
+};
+
+export type Tab = keyof typeof TABS;
 
 export class Player {
   readonly stage: Locator;
@@ -81,10 +73,11 @@ export class Player {
     }
   }
 
-  /** Opens a lesson with the Details view enabled. */
+  /** Opens a lesson and then its Details. */
   async openWorkbench(slug: string, query = '') {
-    await this.page.addInitScript(() => localStorage.setItem('faultline.details', 'open'));
     await this.openLesson(slug, query);
+    await this.button('Details').click();
+    await expect(this.button('Back to the step')).toBeVisible();
   }
 
   /** Opens a sandbox paused, at event 0 unless `query` has an `at` parameter or a shared run. */
@@ -109,9 +102,27 @@ export class Player {
     });
   }
 
-  /** Switches to a pane on a small screen. */
-  async showPane(pane: 'Lesson' | 'Knobs' | 'Stage' | 'Diagram' | 'Inspector') {
-    await this.page.getByRole('tablist', { name: 'Panes' }).getByRole('tab', { name: pane, exact: true }).click();
+  button(name: string | RegExp): Locator {
+    return this.page.getByRole('button', { name, exact: true });
+  }
+
+  /** The sandbox's sentence about the latest decision. */
+  get caption(): Locator {
+    return this.page.getByRole('region', { name: 'Caption', exact: true });
+  }
+
+  /** Unfolds the list of branches beside the timeline, and returns it. */
+  async showBranches(): Promise<Locator> {
+    if (!(await this.branches.isVisible())) await this.button(/^\d+ branch(es)?$/).click();
+    return this.branches;
+  }
+
+  /** Enters a value for a knob in Settings, wherever it's folded away. */
+  async setKnob(label: string, value: string) {
+    const field = (await this.inspect('Settings')).getByLabel(label, { exact: true });
+    await field.evaluate((field) => field.closest('details')?.setAttribute('open', ''));
+    await field.fill(value);
+    await field.press('Enter');
   }
 
   /** Returns the notice above the stage that contains `text`. */
@@ -334,21 +345,26 @@ export class Player {
     return this.stage.getByRole('button', { name: `link ${from} to ${to}`, exact: true });
   }
 
-  /** Opens the menu of `target` and selects `item`. */
-  async choose(target: Locator, item: MenuItem) {
-    await target.press('Enter');
-    await this.page.getByRole('menu').getByRole('menuitem', { name: item, exact: true }).click();
+  /** Opens the menu of `target`, and selects an item at each level. */
+  async choose(target: Locator, ...path: string[]) {
+    await target.press('Shift+Enter');
+    for (const item of path) await this.menuItem(item).click();
   }
 
-  /** Opens a submenu of `target` and selects `item`. */
-  async chooseInSubmenu(target: Locator, submenu: 'Clock' | 'Disk', item: SubmenuItem) {
-    await this.choose(target, submenu);
-    await this.menuItem(item).click();
+  /** Selects an item at each level of More faults. */
+  async chooseMore(...path: string[]) {
+    await this.tool('More faults').click();
+    for (const item of path) await this.menuItem(item).click();
   }
 
-  /** The form opened by a menu item. */
+  /** The form for a client's request. */
   get form(): Locator {
-    return this.page.getByRole('dialog').locator('form');
+    return this.page.getByRole('form', { name: 'Client request' });
+  }
+
+  /** Returns a button of the sandbox's toolbar. */
+  tool(name: string): Locator {
+    return this.page.getByRole('toolbar', { name: 'Faults' }).getByRole('button', { name, exact: true });
   }
 
   async press(button: TransportButton) {
@@ -356,8 +372,9 @@ export class Player {
   }
 
   async inspect(tab: Tab): Promise<Locator> {
-    await this.inspector.getByRole('tab', { name: tab, exact: true }).click();
-    return this.inspector.getByRole('tabpanel');
+    await this.inspector.getByRole('tablist').first().getByRole('tab', { name: TABS[tab], exact: true }).click();
+    if (TABS[tab] !== tab) await this.inspector.getByRole('tab', { name: tab, exact: true }).click();
+    return this.inspector.getByRole('tabpanel').first();
   }
 
   view(): Promise<View> {

@@ -51,35 +51,35 @@ test('the 404 page is accessible', { tag: '@everywhere' }, async ({ page, errors
   await expectAccessible(page, 'the 404 page');
 });
 
-test('the sandbox, its sheets and its menus are accessible', { tag: '@everywhere' }, async ({ page, player }) => {
+test('the sandbox and its sheets are accessible', { tag: '@everywhere' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=60&seed=x');
   await player.act({ crash: 'S2' });
   await player.act({ cut: ['S1', 'S3'] });
   await expectAccessible(page, 'sandbox');
   await page.getByRole('button', { name: 'More', exact: true }).click();
   await player.menuItem('Share').click();
-  await player.node('S1').press('Enter');
-  await player.menuItem('Set clock…').click();
-  await expectAccessible(page, 'an open form');
+  await expectAccessible(page, 'an open sheet');
 });
 
-test('the workload form and submenus are accessible', { tag: '@everywhere' }, async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=60');
-  if ((page.viewportSize()?.width ?? 0) < 700) await player.showPane('Stage');
-  await page.getByRole('button', { name: 'Workload', exact: true }).click();
-  await expectAccessible(page, 'workload');
-  await player.node('S1').press('Enter');
-  await player.menuItem('Disk').click();
+test('the sandbox’s dares, branches and menus are accessible', { tag: '@everywhere' }, async ({ page, player }) => {
+  await page.goto('sandbox/raft/?at=0');
+  await player.ready();
+  for (const name of [/^Dares/, '1 branch']) {
+    await player.button(name).click();
+    await expectAccessible(page, String(name), '.popover');
+    await page.keyboard.press('Escape');
+  }
+  await player.choose(player.node('S1'), 'Disk');
   await expectAccessible(page, 'disk');
 });
 
 test('the inspector’s tabs are accessible', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=60');
   await player.act({ crash: 'S2' });
-  for (const tab of ['Events', 'Checks', 'Charts'] as const) {
+  for (const tab of ['Sequence', 'Events', 'State', 'Rules', 'Checks', 'Charts', 'Settings'] as const) {
     await player.inspect(tab);
     await expect(page.locator('.lazy[aria-busy]')).toHaveCount(0);
-    await expectAccessible(page, tab, '.pane-inspector');
+    await expectAccessible(page, tab, '.inspector');
   }
 });
 
@@ -91,9 +91,7 @@ test('the Compare view is accessible', { tag: '@everywhere' }, async ({ page, pl
   await player.call('seek', { event: 30 });
   await player.act({ crash: 'S1' });
   await player.act({ script: 'run 100ms' });
-  const panes = page.getByRole('tablist', { name: 'Panes' });
-  if (await panes.isVisible()) await player.showPane('Diagram');
-  await page.getByRole('tab', { name: 'Compare', exact: true }).click();
+  await player.inspect('Compare');
   await expectAccessible(page, 'Compare');
 });
 
@@ -105,11 +103,11 @@ test('violations, evidence and search results are accessible', { tag: '@everywhe
     'fire S1 election\ndeliver S1->S2 RequestVote\ndeliver S2->S1 RequestVoteReply\ncrash S2\nrestart S2\n' +
       'fire S3 election\ndeliver S3->S2 RequestVote\ndeliver S2->S3 RequestVoteReply\ninvoke C1 write x=1',
   );
-  const panes = page.getByRole('tablist', { name: 'Panes' });
-  if (await panes.isVisible()) await player.showPane('Inspector');
-  await player.inspect('Checks');
+  await player.inspect('Model checker');
   await page.getByRole('button', { name: 'Search', exact: true }).click();
   await expect(page.getByRole('heading', { name: /Violated in/ })).toBeVisible();
+  await expectAccessible(page, 'search');
+  await player.inspect('Properties');
   await expect(page.getByRole('button', { name: /Responds once all faults are healed/ })).toBeVisible();
   await expectAccessible(page, 'violations');
   await page.getByRole('list', { name: /^Evidence: At most one leader/ }).getByRole('button').first().press('Enter');

@@ -44,7 +44,7 @@ test('a panel that fails to load shows an error and can be retried', async ({ pa
   await player.openSandbox('raft');
   const panel = await player.inspect('Checks');
   const alert = panel.getByRole('alert');
-  await expect(alert).toContainText('The checks panel could not be loaded: failed to load part of the app.');
+  await expect(alert).toContainText('The panel could not be loaded: failed to load part of the app.');
   await page.unroute(/\/panels-[0-9a-f]+\.wasm$/);
   await alert.getByRole('button', { name: 'Try again' }).click();
   await expect(panel.getByText('At most one leader is elected in any term').first()).toBeVisible();

@@ -1,11 +1,11 @@
 // The public contract: accessible names and URL parameters that assistive technology, course pages and tests
 // rely on.
 import { expect, test } from '../pages/fixtures';
-import type { MenuItem, Tab, TransportButton } from '../pages/player';
+import type { TransportButton } from '../pages/player';
 
-test('the workbench has all contract names', { tag: '@core' }, async ({ page, player }) => {
+test('Details has all contract names', { tag: '@core' }, async ({ page, player }) => {
   await player.openWorkbench('raft-elections');
-  for (const region of [player.stage, player.spacetime, player.inspector, player.lesson]) await expect(region).toBeVisible();
+  for (const region of [player.stage, player.inspector]) await expect(region).toBeVisible();
   const view = await player.stepUntil((view) => view.nodes.some((node) => node.role === 'leader'));
   const leader = view.nodes.find((node) => node.role === 'leader')!;
   await expect(player.stage.getByRole('button', { name: new RegExp(`^${leader.id}, leader, term \\d+`) })).toBeVisible();
@@ -21,11 +21,11 @@ test('the workbench has all contract names', { tag: '@core' }, async ({ page, pl
   for (const name of transport) await expect(page.getByRole('button', { name, exact: true })).toBeVisible();
   await expect(player.timeline).toBeVisible();
   await expect(player.speed).toBeVisible();
-  await expect(player.branches).toBeAttached();
-
-  const tabs: Tab[] = ['State', 'Events', 'Checks', 'Charts'];
-  await expect(page.getByRole('tab')).toHaveText([...tabs, 'Space-time', 'Compare']);
-  for (const tab of tabs) await expect(await player.inspect(tab), tab).toBeVisible();
+  for (const name of ['Crash server', 'Drop packet', 'Skew clock', 'Partition', 'Pause server']) await expect(player.tool(name)).toHaveAttribute('aria-pressed');
+  await expect(await player.inspect('State')).toBeVisible();
+  await player.inspect('Sequence');
+  await expect(player.spacetime).toBeVisible();
+  await expect(await player.showBranches()).toBeVisible();
   await expect(page.getByRole('heading', { level: 1 })).toHaveCount(1);
   await expect(player.liveRegion).toHaveCount(1);
 });
@@ -63,7 +63,7 @@ test('menus offer every applicable action', async ({ page, player }) => {
   await player.stepUntil((view) => view.flights.length > 0);
   const { kind, from, to } = (await player.view()).flights[0];
   const items = async (target: ReturnType<typeof player.node>) => {
-    await target.press('Enter');
+    await target.press('Shift+Enter');
     await expect(page.getByRole('menu')).toBeVisible();
     const names = await page.getByRole('menu').getByRole('menuitem').allTextContents();
     await page.keyboard.press('Escape');
@@ -71,10 +71,10 @@ test('menus offer every applicable action', async ({ page, player }) => {
     return names.map((name) => name.trim());
   };
   // Contract items come first, and other actions may follow.
-  const expectPrefix = (actual: string[], prefix: MenuItem[]) => expect(actual.slice(0, prefix.length)).toEqual(prefix);
-  const node: MenuItem[] = ['Crash', 'Pause', 'Set clock…', 'Slow down…'];
-  const message: MenuItem[] = ['Deliver now', 'Drop', 'Delay…', 'Duplicate'];
-  const link: MenuItem[] = ['Cut', 'Cut one way', 'Lose packets…', 'Duplicate packets…', 'Preserve order', 'Latency…'];
+  const expectPrefix = (actual: string[], prefix: string[]) => expect(actual.slice(0, prefix.length)).toEqual(prefix);
+  const node = ['Crash', 'Pause', 'Clock', 'Slow down'];
+  const message = ['Deliver now', 'Drop', 'Delay', 'Duplicate'];
+  const link = ['Cut', 'Cut one way', 'Lose packets', 'Duplicate packets', 'Preserve order', 'Latency'];
   expect(await items(player.node('S1'))).toEqual(expect.arrayContaining(node));
   expectPrefix(await items(player.message(kind, from, to).first()), message);
   expectPrefix(await items(player.link('S1', 'S3')), link);
@@ -87,7 +87,8 @@ test('menus offer every applicable action', async ({ page, player }) => {
 });
 
 test('the live region, event list and diagram describe an event identically', async ({ player }) => {
-  await player.openSandbox('raft', '?at=12');
+  await player.openSandbox('raft', '?at=4');
+  await player.inspect('Sequence');
   await player.press('One event forward');
   const { because, event } = await player.view();
   await expect(player.liveRegion).toHaveText(because!.text);

@@ -38,62 +38,20 @@ test('showing and leaving the run of an answer preserves focus', async ({ page, 
   const answer = (text: string, right: boolean) => ({ text: [{ text }], right, feedback: [], belief: { script: 'expect holds losses-detected' } });
   const prediction = { question: [{ text: 'Is a loss missed?' }], options: [answer('No', true), answer('Yes', false)] };
   await extendFirstStep(page, { prediction, task: undefined, goals: undefined, again: undefined, stage: {} });
-  await player.openWorkbench('message-loss');
+  await player.openLesson('message-loss');
   await player.lesson.getByRole('button', { name: 'No', exact: true }).click();
-  await expect(player.lesson.getByRole('button', { name: 'Run it' })).toBeVisible();
   await expect(player.liveRegion).toContainText('Right.');
-  await player.lesson.getByRole('heading', { level: 1 }).focus();
-  await tabTo(page, 'Tab', 'Run it');
-  await page.keyboard.press('Enter');
+  for (const name of ['Details', 'This step', 'Run it']) await player.button(name).press('Enter');
   await expect(player.liveRegion).toHaveText('The run went as expected.');
-  await expect.poll(() => focusedText(page)).toBe('Back to my run');
-  await page.keyboard.press('Enter');
-  await expect.poll(() => focusedText(page)).toBe('Run it');
+  await expect(player.button('Details')).toBeFocused();
+  await player.button('Back to my run').press('Enter');
+  await expect(player.primaryButton).toBeFocused();
 });
 
-test('a hint can be requested by keyboard', async ({ page, player }) => {
-  const { steps } = await player.fetchLesson('partial-failure');
-  const step = steps.findIndex((step) => step.goals?.length && !step.prediction);
-  await player.openLesson('partial-failure', `?step=${step + 1}`);
-  await player.skipToOutcome();
-  const hint = plainText(steps[step].goals![0].hints[0]);
-  await tabTo(page, 'Tab', 'Hint');
-  await page.keyboard.press('Enter');
-  await expect(player.lesson.locator('.hints')).toContainText(hint);
-  expect((await player.status()).hints).toBe(1);
-});
-
-test('identical feedback is announced each time', async ({ page, player }) => {
-  await player.openLesson('raft-commit');
-  const { quiz } = await player.fetchLesson('raft-commit');
-  await player.skipToEnd();
-  await page.evaluate(() => {
-    const live = document.querySelector('[aria-live=polite]')!;
-    const announcements: string[] = [];
-    (window as unknown as { announcements: string[] }).announcements = announcements;
-    new MutationObserver(() => announcements.push(live.textContent!.trim())).observe(live, { subtree: true, childList: true, characterData: true });
-  });
-  await player.lesson.getByRole('button', { name: /^Check yourself/ }).click();
-  for (const { options } of quiz.slice(0, 2)) {
-    await player.option(plainText(options.find((option) => option.right)!.text)).click();
-    await player.primaryButton.click();
-  }
-  await expect.poll(() => page.evaluate(() => (window as unknown as { announcements: string[] }).announcements.filter((text) => text === 'Right.').length)).toBe(2);
-});
-
-test('focus follows a request as it is sent, delivered and dropped', async ({ page, player }) => {
+test('focus follows a request as it is delivered and dropped', async ({ page, player }) => {
   await player.openSandbox('remote-procedure-call');
-  await player.node('C1').focus();
-  await page.keyboard.press('Enter');
-  await expect(player.menuItem('Credit…')).toBeFocused();
-  await page.keyboard.press('Enter');
-  // Hidden fields come first in the form and must be skipped.
-  await expect(page.getByLabel('Operation', { exact: true })).toBeFocused();
-  await page.keyboard.press('Enter');
-  await expect.poll(async () => (await player.view()).flights.map((flight) => flight.kind)).toEqual(['Call']);
-  await expect(player.node('C1')).toBeFocused();
-  await player.message('Call', 'C1', 'Stub').focus();
-  await page.keyboard.press('Enter');
+  await player.act({ invoke: 'C1', operation: 'credit 30' });
+  await player.message('Call', 'C1', 'Stub').press('Shift+Enter');
   await expect(player.menuItem('Deliver now')).toBeFocused();
   await page.keyboard.press('Enter');
   await expect.poll(async () => (await player.view()).flights.map((flight) => flight.kind)).toEqual(['Request']);
@@ -116,9 +74,10 @@ test('the shortcut list takes focus and closes with Escape', async ({ page, play
 
 test('diagram tools and inspector tabs fit on a short tablet screen', { tag: '@tablet' }, async ({ page, player }) => {
   await player.openWorkbench('eight-fallacies');
+  await player.inspect('Sequence');
   const overflowing = await page.evaluate(() => {
     const names: string[] = [];
-    for (const [pane, parts] of [['.pane-diagram', 'button, select'], ['.pane-inspector', '[role=tab]']]) {
+    for (const [pane, parts] of [['.spacetime-bar', 'button, select'], ['.inspector', '[role=tab]']]) {
       const box = document.querySelector(pane)!.getBoundingClientRect();
       for (const strip of document.querySelectorAll(`${pane} [role=tablist]`)) {
         if (strip.scrollWidth > strip.clientWidth) names.push(`${strip.getAttribute('aria-label')} scrolls`);

@@ -154,6 +154,9 @@ test('a teacher’s own files travel in the link, and hints can be off', async (
   await expect(player.handle('Pay $30')).toBeVisible({ timeout: 30_000 });
   await expect(player.lessonButton('Hint')).toBeHidden();
   await expect(button(page, 'Details')).toBeHidden();
+  await page.keyboard.press('w');
+  await page.waitForLoadState('networkidle');
+  await expect(player.lesson).toBeVisible();
 });
 
 test('a file neither overwrites newer code nor brings in a classmate’s', async ({ page }) => {

@@ -181,24 +181,6 @@ test('the summary defines the terms, and its quiz keeps score', { tag: ['@core',
   await expect(player.stage).toBeHidden();
 });
 
-test('Details toggles the workbench without changing the run', { tag: '@core' }, async ({ page, player }) => {
-  await player.openLesson('message-loss');
-  await player.call('step', 3);
-  const digest = await player.digest();
-  const details = page.getByRole('button', { name: 'Details', exact: true });
-  await expect(player.inspector).toHaveCount(0);
-  await details.click();
-  await expect(details).toHaveAttribute('aria-pressed', 'true');
-  await expect(player.inspector).toBeVisible();
-  await expect(player.spacetime).toBeVisible();
-  expect(await player.digest()).toBe(digest);
-  await page.reload();
-  await player.ready();
-  await expect(player.inspector, 'the setting persists').toBeVisible();
-  await details.click();
-  await expect(player.inspector).toHaveCount(0);
-});
-
 const storageFailures: [string, () => void, RegExp][] = [
   [
     'forbidden',

@@ -41,13 +41,11 @@ test('the chart shows two series side by side', async ({ page, player }) => {
   await expect(chart).toContainText(/Sent [1-9]/);
 });
 
-test('a multi-tier service can be configured, measured and crashed in the sandbox', async ({ page, player }) => {
+test('a multi-tier service can be configured, measured and crashed in the sandbox', async ({ player }) => {
   await player.openSandbox('service');
   // Drop the database's replica, and overload the web servers with users who never give up.
-  for (const group of ['web', 'db']) await page.locator('summary').filter({ hasText: new RegExp(`^${group}$`) }).click();
   for (const [knob, value] of [['db.replicas', '0'], ['web.time', '150ms'], ['users.calls.lb.timeout', 'null']]) {
-    await page.getByRole('textbox', { name: knob, exact: true }).fill(value);
-    await page.getByRole('textbox', { name: knob, exact: true }).press('Enter');
+    await player.setKnob(knob, value);
   }
   const boxes = await Promise.all(['users', 'lb', 'web-1', 'cache', 'db'].map((name) => player.node(name).boundingBox()));
   const left = boxes.map((box) => box!.x);

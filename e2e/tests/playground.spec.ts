@@ -1,26 +1,28 @@
-// Covers a protocol's sandbox: its playground, and the workbench around the same run.
+// Covers a protocol's sandbox: its header, its caption and its layout.
 import type { Page } from '@playwright/test';
 import { expect, test } from '../pages/fixtures';
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const dares = (page: Page) => page.getByRole('list', { name: 'Dares' }).locator('> li');
 
-test('a sandbox opens as a running playground', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
+test('a sandbox opens running, and tells who wins once the leader has crashed', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
   await page.goto('sandbox/raft/');
   await player.ready();
-  await expect(button(page, 'Details')).toHaveAttribute('aria-pressed', 'false');
-  await player.leaveIntro();
-  await expect(dares(page)).toHaveCount(3);
   const { event } = await player.view();
   await expect.poll(async () => (await player.view()).event).toBeGreaterThan(event);
   await button(page, 'Crash S1').click();
-  await expect(dares(page).first()).toHaveClass(/met/, { timeout: 30_000 });
+  await expect(player.caption).toContainText(/S[2-5] wins a majority of the votes/, { timeout: 30_000 });
+  await player.button('Dares 1/3').click();
+  await expect(dares(page).first()).toHaveClass(/met/);
+  await expect(button(page, 'Pause'), 'a star doesn’t stop the run').toBeVisible();
 });
 
 test('the current dare lists its conditions, and another can be picked', async ({ page, player }) => {
   await page.goto('sandbox/ben-or/?at=0');
   await player.ready();
+  await player.inspect('Settings');
   await button(page, 'Flip a coin').click();
+  await player.button(/^Dares/).click();
   await expect(page.getByRole('list', { name: 'Conditions' }).getByRole('listitem')).toHaveText([/: met$/, /: not met$/]);
   await button(page, 'Get a decision without the coin or a pause.').click();
   await expect(dares(page).nth(1)).toContainText('so reset first');
@@ -40,40 +42,62 @@ for (const [reason, query, reducedMotion] of [
   });
 }
 
-test('Details opens the workbench around the same run, and a reload restores both', { tag: '@core' }, async ({ page, player }) => {
-  await page.goto('sandbox/raft/?at=0');
+test('a reload and a link restore the situation and its run', { tag: '@core' }, async ({ page, player }) => {
+  await page.goto('sandbox/raft/');
   await player.ready();
-  await button(page, 'All the same').click();
-  await button(page, 'Crash S2').click();
+  await page.getByLabel('Start from').selectOption({ index: 1 });
+  await player.act({ script: 'skew S2 1s' });
   await player.call('pause');
-  const digest = await player.digest();
-  await button(page, 'Details').click();
-  await page.reload();
-  await player.ready();
-  await expect(page.getByRole('region', { name: 'Inspector' })).toBeVisible();
-  expect(await player.digest()).toBe(digest);
-  await button(page, 'Details').click();
-  await expect(button(page, 'All the same')).toHaveAttribute('aria-pressed', 'true');
-  await button(page, 'Restart S2').click();
-  expect((await player.view()).nodes[1].status).toBe('up');
+  const [digest, link] = [await player.digest(), await player.call<string>('export', 'link')];
+  for (const open of [() => page.reload(), () => page.goto('about:blank').then(() => page.goto(link))]) {
+    await open();
+    await player.ready();
+    await expect(page.getByLabel('Start from')).toHaveValue('1');
+    expect(await player.digest()).toBe(digest);
+  }
 });
 
-test('a run with other settings keeps the handles, and leads back to the dares', async ({ page, player }) => {
+test('a change to the number of servers can be undone', { tag: '@core' }, async ({ page, player }) => {
   await page.goto('sandbox/raft/?at=0');
   await player.ready();
-  await button(page, 'Details').click();
-  await page.getByLabel('Servers', { exact: true }).fill('3');
-  await page.keyboard.press('Enter');
-  await button(page, 'Details').click();
-  await expect(dares(page)).toHaveCount(0);
-  await button(page, 'Crash S3').click();
-  await player.call('pause');
+  await player.act({ crash: 'S3' });
   const digest = await player.digest();
-  await button(page, 'Back to the playground').click();
-  await expect(dares(page)).toHaveCount(3);
-  await button(page, 'Back to the previous run').click();
+  await button(page, 'More servers').click();
+  await expect(button(page, 'Crash S6')).toBeVisible();
+  await expect(player.button(/^Dares/)).toHaveCount(0);
+  await button(page, 'Undo').click();
   await expect(button(page, 'Restart S3')).toBeVisible();
+  await expect(player.button(/^Dares/)).toBeVisible();
   expect(await player.digest()).toBe(digest);
+});
+
+test('the caption ignores heartbeats, except when stepping', async ({ player }) => {
+  await player.openSandbox('raft', '?at=200');
+  await expect(player.caption).toHaveText(/^S3 wins a majority[^.]*\.$/);
+  await player.press('One event forward');
+  await expect(player.caption).toContainText('AppendEntries');
+});
+
+test('the timeline marks faults, and acting in the past leads to Compare', async ({ page, player }) => {
+  await player.openSandbox('raft', '?at=60');
+  await player.timeline.fill('30');
+  await player.perform('crash S2\ninvoke C1 write x=1');
+  await expect(page.locator('.rail i:not(.fork)')).toHaveCount(1);
+  await button(page, 'Compare').click();
+  await expect(player.inspector.getByRole('tab', { name: 'Compare', selected: true })).toBeVisible();
+});
+
+test('an embedded sandbox obeys its parameters', async ({ page, player }) => {
+  await page.setViewportSize({ width: 700, height: 560 });
+  await player.openEmbed('free/raft', '?lock=faults&controls=play');
+  for (const control of [button(page, 'More servers'), page.getByLabel('Start from')]) await expect(control).toBeDisabled();
+  await expect(player.timeline).toHaveCount(0);
+  await expect(page.getByRole('link', { name: 'Open in Faultline' })).toBeVisible();
+  await button(page, 'Show panel').click();
+  await expect(player.inspector).toBeVisible();
+  await player.openEmbed('free/raft', '?hide=details,share');
+  await player.node('S1').press('Enter');
+  for (const part of [player.inspector, button(page, 'More servers'), page.getByRole('link')]) await expect(part).toHaveCount(0);
 });
 
 test('a sandbox links to the list of protocols', async ({ page, player, baseURL }) => {
@@ -85,7 +109,7 @@ test('a sandbox links to the list of protocols', async ({ page, player, baseURL 
 test('long state is a tree whose groups open and close', async ({ page, player }) => {
   await page.goto('sandbox/zookeeper/?at=0');
   await player.ready();
-  await button(page, 'Details').click();
+  await player.inspect('State');
   await page.getByRole('group', { name: 'Node', exact: true }).getByRole('button', { name: 'ZooKeeper' }).click();
   await expect(page.getByRole('rowheader', { name: 'stable', exact: true })).toBeVisible();
   await button(page, 'peer').press('Enter');
@@ -93,17 +117,19 @@ test('long state is a tree whose groups open and close', async ({ page, player }
   await expect(page.getByRole('rowheader', { name: 'stable', exact: true })).toHaveCount(0);
 });
 
-test('opening a tool scales the picture instead of rearranging it', async ({ page, player }) => {
+test('only the panel’s own buttons resize the stage', async ({ page, player }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto('sandbox/raft/?at=0');
   await player.ready();
-  await button(page, 'Details').click();
-  await expect(button(page, 'Slow link')).toBeVisible();
-  const picture = player.stage.locator('svg.picture').first();
-  const height = async () => (await picture.boundingBox())!.height;
-  const viewBox = async () => (await picture.getAttribute('viewBox'))!.split(' ').map(Number);
-  await expect.poll(async () => Math.abs((await viewBox())[3] - (await height()))).toBeLessThan(1);
-  const before = await viewBox();
-  await button(page, 'Slow link').click();
-  await expect.poll(height).toBeLessThan(before[3] - 20);
-  expect(await viewBox()).toEqual(before);
+  const box = async () => (await player.stage.boundingBox())!;
+  const before = await box();
+  for (const name of ['Skew clock', '1 branch', /^Dares/, 'Share']) {
+    await player.button(name).click();
+    expect(await box(), String(name)).toEqual(before);
+  }
+  await button(page, 'Widen the panel').click();
+  expect((await box()).width).toBeLessThan(before.width);
+  await button(page, 'Hide panel').click();
+  expect((await box()).width).toBeGreaterThan(before.width);
+  await expect(player.caption).toBeInViewport();
 });

@@ -96,13 +96,17 @@ for (const [width, height, slug, step, size] of [[1024, 768, 'raft-elections', 1
 test('a remote goes through the dares of a sandbox', async ({ page, player }) => {
   await page.goto('sandbox/raft/?present=1');
   await player.ready();
-  const met = page.locator('.slide .met');
-  await expect(page.locator('#go')).toHaveText('Reveal');
-  await pressUntil(page, 'PageDown', 6, async () => (await met.count()) === 3);
+  await expect(player.tool('Crash server')).toBeVisible();
+  await player.button(/^Dares/).click();
+  const dares = await page.locator('.dares .goal-text').allTextContents();
+  for (const [key, dare] of [['PageDown', 0], ['PageDown', 1], ['PageUp', 0]] as const) {
+    await page.keyboard.press(key);
+    await expect(player.caption).toContainText(dares[dare]);
+  }
   await page.keyboard.press('PageUp');
-  await expect(met).toHaveCount(2);
+  await expect(player.button('Your turn')).toHaveCount(0);
   await page.getByRole('button', { name: 'Stop presenting' }).click();
-  await expect(page.getByRole('button', { name: 'Details', exact: true })).toBeVisible();
+  await expect(player.button('Share')).toBeVisible();
 });
 
 test('the stage-only embed of an ordering exercise plays its run and then solves it', async ({ page, player }) => {

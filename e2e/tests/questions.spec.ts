@@ -71,13 +71,12 @@ test('a fault during a prediction is refused with a reason, however it is inject
     key: () => acceptor.press('c'),
     call: () => expect(player.act({ crash: 'A1' })).rejects.toThrow(/Answer the question first/),
     script: () => expect(player.act({ script: 'plan at 1s crash A1' })).rejects.toThrow(/Answer the question first/),
-    workbench: () => page.keyboard.press('w').then(() => player.choose(acceptor, 'Crash')),
   };
   for (const [way, inject] of Object.entries(ways)) {
     await inject();
     await expect(notice, way).toBeVisible();
     expect(await player.digest(), way).toBe(digest);
-    if (way !== 'workbench') await notice.getByRole('button').click();
+    if (way !== 'script') await notice.getByRole('button').click();
   }
   await player.answerCorrectly(step);
   await expect(notice).toHaveCount(0);

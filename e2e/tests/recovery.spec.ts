@@ -67,8 +67,7 @@ test.describe('a sandbox', () => {
   test('keeps its settings, run and branches until its link is opened again', { tag: '@core' }, async ({ page, player, context }) => {
     await player.openSandbox('raft', '?seed=7');
     const initial = await snapshot(player);
-    await page.getByLabel('Servers', { exact: true }).fill('3');
-    await page.keyboard.press('Enter');
+    await player.setKnob('Servers', '3');
     await page.getByRole('switch').first().click();
     await player.speed.selectOption({ label: '×0.5' });
     await player.call('step', 60);
@@ -80,14 +79,14 @@ test.describe('a sandbox', () => {
 
     const other = await context.newPage();
     await other.goto(page.url());
-    await expect(other.getByLabel('Servers', { exact: true }), 'another tab has its own run').toHaveValue('5');
+    await expect(other.getByRole('banner'), 'another tab has its own run').toContainText('5 servers');
     await other.close();
 
     for (let count = 0; count < 2; count++) {
       await page.reload();
       expect(await snapshot(player)).toEqual(changed);
     }
-    await expect(page.getByLabel('Servers', { exact: true })).toHaveValue('3');
+    await expect(page.getByRole('banner')).toContainText('3 servers');
     await expect(player.speed).toHaveValue('0.5');
     await page.goto('glossary/');
     await page.goBack();
@@ -108,8 +107,8 @@ test.describe('a sandbox', () => {
     await page.reload();
     expect(await snapshot(player)).toEqual(changed);
 
-    await page.getByRole('button', { name: 'Restore defaults', exact: true }).click();
-    await expect(page.getByRole('button', { name: 'Back to the previous run' })).toBeVisible();
+    await player.button('Reset').click();
+    await expect(player.button('Undo')).toBeVisible();
     await page.reload();
     expect(await snapshot(player)).toEqual(initial);
   });

@@ -102,12 +102,11 @@ test('a large chart leaves room for the text and its buttons', { tag: '@phone' }
 
 test('touch targets are at least 44 px', { tag: '@phone' }, async ({ page, player }) => {
   await player.openWorkbench('raft-commit', '?step=2');
-  await player.showPane('Stage');
   await player.call('seek', { event: 5 });
   await player.call('fork');
   const transport = page.getByRole('group', { name: 'Transport', exact: true });
-  const targets = [...(await transport.getByRole('button').all()), ...(await page.getByRole('tablist', { name: 'Panes' }).getByRole('tab').all())];
-  expect(targets.length).toBeGreaterThan(8);
+  const targets = [...(await transport.getByRole('button').all()), ...(await page.getByRole('banner').getByRole('button').all())];
+  expect(targets.length).toBeGreaterThan(6);
   const tooSmall: string[] = [];
   for (const target of targets) {
     const box = await target.boundingBox();
@@ -147,21 +146,15 @@ test('a fix keeps its caption, so that its picture isn’t taken for the predict
   await expect(player.lesson.locator('.lesson-then')).toBeInViewport();
 });
 
-test('a menu opens by touch and stays on the screen', { tag: '@phone' }, async ({ page, player }) => {
+test('a tap on a machine raises the panel with its actions, and leaves the stage its size', { tag: '@phone' }, async ({ player }) => {
   await player.openSandbox('raft', '?at=60');
-  await player.showPane('Stage');
-  await player.act({ script: 'run until leader' });
-  const view = await player.view();
-  for (const node of view.nodes) {
-    await player.node(node.id).tap();
-    const menu = (await page.getByRole('menu').boundingBox())!;
-    expect(menu.x).toBeGreaterThanOrEqual(0);
-    expect(menu.x + menu.width).toBeLessThanOrEqual(390);
-    await page.keyboard.press('Escape');
-  }
-  const leader = view.nodes.find((node) => node.role === 'leader')!.id;
+  const leader = (await player.view()).nodes.find((node) => node.role === 'leader')!.id;
+  const stage = await player.stage.boundingBox();
   await player.node(leader).tap();
-  await player.menuItem('Crash').tap();
+  await player.inspector.getByRole('button', { name: 'Crash', exact: true }).tap();
+  expect(await player.stage.boundingBox()).toEqual(stage);
+  await player.button('Hide panel').tap();
+  await expect(player.tool('Crash server')).toBeVisible();
   expect((await player.view()).nodes.find((node) => node.id === leader)!.status).toBe('down');
 });
 

@@ -1,6 +1,5 @@
 // The Raft sandbox: changing a knob restarts the run, menu actions inject their faults, and invalid actions
 // are rejected with a reason.
-import type { Locator } from '@playwright/test';
 import type { Operation } from '../pages/api';
 import { expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
@@ -9,36 +8,24 @@ const node = async (player: Player, id: string) => (await player.view()).nodes.f
 const link = async (player: Player, from: string, to: string) =>
   (await player.view()).links.find((link) => link.from === from && link.to === to)!;
 
-/** Opens a menu item's form, fills in its first field and submits it. */
-async function submitForm(player: Player, target: Locator, item: Parameters<Player['choose']>[1], value: string, button = 'Set') {
-  await player.choose(target, item);
-  const form = player.page.getByRole('dialog').locator('form');
-  await form.getByRole('textbox').first().fill(value);
-  await form.getByRole('button', { name: button, exact: true }).click();
-}
-
 test('changing a knob restarts the run and announces it', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=40');
   expect((await player.view()).event).toBe(40);
-  const knob = page.getByLabel('Election min', { exact: true });
-  await knob.fill('200ms');
-  await knob.press('Enter');
+  await player.setKnob('Election min', '200ms');
   await expect(player.liveRegion).toHaveText('election-min is 200ms. The run has restarted.');
   expect((await player.view()).event).toBe(0);
   const run = await player.call<{ scenario: { set: [string, string][] } }>('run');
   expect(run.scenario.set).toContainEqual(['election-min', '200ms']);
   const changed = await player.call<unknown>('step', 40).then(() => player.digest());
 
-  await knob.fill('soon');
-  await knob.press('Enter');
+  await player.setKnob('Election min', 'soon');
   await expect(page.getByRole('alert')).toContainText('election-min');
   expect(await player.digest(), 'an invalid value leaves the run unchanged').toBe(changed);
 
-  await page.getByRole('button', { name: 'Undo 1 change', exact: true }).click();
+  await page.getByRole('button', { name: 'Restore defaults', exact: true }).click();
   await player.call('step', 40);
   expect(await player.digest()).not.toBe(changed);
-  await page.getByLabel('Seed', { exact: true }).fill('43');
-  await page.getByLabel('Seed', { exact: true }).press('Enter');
+  await player.setKnob('Seed', '43');
   await expect(player.liveRegion).toHaveText('Seed 43. The run has restarted.');
 });
 
@@ -58,18 +45,10 @@ test('node menu actions inject their faults', { tag: '@core' }, async ({ player 
   await expect(s2).toHaveAccessibleName(/paused/);
   await player.choose(s2, 'Resume');
   expect((await node(player, 'S2')).status).toBe('up');
-  await submitForm(player, s2, 'Set clock…', '3');
-  expect((await node(player, 'S2')).offset).toBe(3_000_000);
-  await expect(s2).toHaveAccessibleName(/clock \+3s/);
-  await submitForm(player, s2, 'Slow down…', '250');
-  expect((await node(player, 'S2')).slow).toBe(250);
-
-  await player.choose(s2, 'Slow down…');
-  const form = player.page.getByRole('dialog').locator('form');
-  await form.getByRole('textbox').fill('very');
-  await form.getByRole('button', { name: 'Set' }).click();
-  await expect(form.getByText('Enter a whole number from 1 to 100000.')).toBeVisible();
-  expect((await node(player, 'S2')).slow).toBe(250);
+  await player.choose(s2, 'Clock', 'Jump 5 s forward');
+  expect((await node(player, 'S2')).offset).toBe(5_000_000);
+  await player.choose(s2, 'Slow down', '2 times as slow');
+  expect((await node(player, 'S2')).slow).toBe(200);
 });
 
 test('message menu actions inject their faults', async ({ player }) => {
@@ -83,8 +62,8 @@ test('message menu actions inject their faults', async ({ player }) => {
   expect(await findMessage(first.id)).toBeUndefined();
   await player.choose(locate(second), 'Drop');
   expect(await findMessage(second.id)).toBeUndefined();
-  await submitForm(player, locate(third), 'Delay…', '20', 'Delay');
-  expect((await findMessage(third.id))!.due).toBe(third.due + 20_000);
+  await player.choose(locate(third), 'Delay', '100 ms');
+  expect((await findMessage(third.id))!.due).toBe(third.due + 100_000);
   await player.choose(locate(fourth), 'Duplicate');
   const copies = (await player.view()).flights.filter(
     (message) => message.kind === fourth.kind && message.from === fourth.from && message.to === fourth.to,
@@ -102,41 +81,23 @@ test('link menu actions inject their faults', async ({ player }) => {
   await player.choose(linkButton, 'Cut one way');
   expect([(await link(player, 'S1', 'S3')).cut, (await link(player, 'S3', 'S1')).cut]).toEqual([true, false]);
   await player.choose(linkButton, 'Heal');
-  await submitForm(player, linkButton, 'Lose packets…', '30');
+  await player.choose(linkButton, 'Lose packets', '30%');
   expect((await link(player, 'S3', 'S1')).loss).toBe('30%');
-  await submitForm(player, linkButton, 'Duplicate packets…', '20');
-  expect((await link(player, 'S1', 'S3')).duplication).toBe('20%');
+  await player.choose(linkButton, 'Duplicate packets', '10%');
+  expect((await link(player, 'S1', 'S3')).duplication).toBe('10%');
   await player.choose(linkButton, 'Preserve order');
   expect((await link(player, 'S1', 'S3')).fifo).toBe(true);
-  await submitForm(player, linkButton, 'Latency…', '80');
-  expect((await link(player, 'S1', 'S3')).latency).toBe('constant 80ms');
+  await player.choose(linkButton, 'Latency', '100 ms');
+  expect((await link(player, 'S1', 'S3')).latency).toBe('constant 100ms');
 });
 
-test('the Partition form splits and heals the network', async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=30');
-  await page.getByRole('button', { name: 'Partition', exact: true }).click();
-  const tool = page.getByRole('group', { name: 'Partition', exact: true });
-  const group = (id: string) => tool.getByRole('combobox', { name: `Group of ${id}`, exact: true });
-  for (const id of ['S1', 'S2']) await group(id).selectOption('1');
-  for (const id of ['S3', 'S4', 'S5']) await group(id).selectOption('2');
-  await tool.getByRole('button', { name: 'Partition', exact: true }).click();
-  const cut = (await player.view()).links.filter((link) => link.cut).map((link) => `${link.from} ${link.to}`);
-  for (const a of ['S1', 'S2']) for (const b of ['S3', 'S4', 'S5']) expect(cut).toEqual(expect.arrayContaining([`${a} ${b}`, `${b} ${a}`]));
-  expect(cut).not.toContain('S1 S2');
-  await expect(page.getByRole('button', { name: 'Partition on', exact: true })).toBeVisible();
-  await tool.getByRole('button', { name: 'Heal all', exact: true }).click();
-  expect((await player.view()).links.some((link) => link.cut)).toBe(false);
-});
-
-test('a client write completes', async ({ page, player }) => {
+test('a client write completes', async ({ player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
-  await page.getByRole('button', { name: 'Client request', exact: true }).click();
-  const tool = page.getByRole('group', { name: 'Client request', exact: true });
-  await tool.getByRole('combobox', { name: 'Node' }).selectOption('C1');
-  await tool.getByLabel('Operation', { exact: true }).fill('write x=41');
-  await tool.getByRole('button', { name: 'Send', exact: true }).click();
-  const findWrite = async () => (await player.call<Operation[]>('history')).find((operation) => operation.call === 'write x=41');
+  await player.choose(player.node('C1'), 'Request…');
+  await player.form.getByLabel('Value').fill('41');
+  await player.form.getByRole('button', { name: 'Send' }).click();
+  const findWrite = async () => (await player.call<Operation[]>('history')).find((operation) => operation.call.includes('41'));
   expect(await findWrite()).toMatchObject({ process: 'C1', result: null, returned: null });
   await player.speed.selectOption({ label: '×0.5' });
   await player.press('Play');
@@ -146,7 +107,7 @@ test('a client write completes', async ({ page, player }) => {
   expect(done.returned!).toBeGreaterThan(done.invoked);
 });
 
-test('invalid actions are rejected with a reason and change nothing', async ({ page, player }) => {
+test('invalid actions are rejected with a reason and change nothing', async ({ player }) => {
   await player.openSandbox('raft', '?at=30');
   const before = await player.view();
   const invalidActions: [object, RegExp][] = [
@@ -164,11 +125,5 @@ test('invalid actions are rejected with a reason and change nothing', async ({ p
   for (const [argument, error] of invalidActions) {
     await expect(player.act(argument), JSON.stringify(argument)).rejects.toThrow(error);
   }
-  expect(await player.view()).toEqual(before);
-
-  await page.getByRole('button', { name: 'Client request', exact: true }).click();
-  await page.getByLabel('Operation', { exact: true }).fill('frobnicate');
-  await page.getByRole('button', { name: 'Send', exact: true }).click();
-  await expect(page.getByRole('group', { name: 'Client request', exact: true })).toContainText('`frobnicate` is not a valid operation');
   expect(await player.view()).toEqual(before);
 });

@@ -51,7 +51,7 @@ test('a link restores a run with a crash, a dropped vote and a fork', { tag: '@c
   expect((await player.view()).event).toBe(after.event - 3);
   await player.page.keyboard.press('f');
   await player.choose(player.node(newLeader), 'Crash');
-  await expect(player.branches.getByRole('listitem')).toHaveCount(2);
+  await expect((await player.showBranches()).getByRole('listitem')).toHaveCount(2);
   const branches = await player.call<Branch[]>('branches');
   expect(branches.map((branch) => branch.current)).toEqual([false, true]);
   expect(branches[1].base).toBe(after.event - 3);

@@ -128,8 +128,8 @@ test('markup in a client operation is escaped', async ({ page, player }) => {
   const outcome = await player.act({ invoke: 'C1', operation }).catch((error: Error) => error.message);
   expect(JSON.stringify(outcome)).toMatch(/img|word|letters/);
   await player.act({ script: `invoke C1 ${operation}` }).catch(String);
-  await page.getByRole('button', { name: 'Client request', exact: true }).click();
-  await page.getByLabel('Operation', { exact: true }).fill(operation);
+  await player.choose(player.node('C1'), 'Request…');
+  await player.form.getByRole('textbox').last().fill(MARKUP);
   await page.getByRole('button', { name: 'Send', exact: true }).click();
   await player.call('step', 30);
   for (const tab of ['State', 'Events', 'Checks', 'Charts'] as const) await player.inspect(tab);

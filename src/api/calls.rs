@@ -24,7 +24,7 @@ pub fn call_sync(page: Page, name: &str, argument: &JsValue) -> ApiResult {
 
 fn dispatch_sync(page: Page, name: &str, argument: &JsValue) -> ApiResult {
     match name {
-        "view" => to_js(&*page.view()),
+        "view" => to_js(&page.view()),
         "detail" => detail(page, argument),
         "step" => step(page, argument),
         "seek" => seek(page, argument),
@@ -94,7 +94,7 @@ fn step(page: Page, argument: &JsValue) -> ApiResult {
     let count = count.ok_or_else(|| format!("step expects an event count of at most {MAX_STEPS}"))?;
     page.playback.pause();
     page.navigator.step_by(count);
-    to_js(&*page.view())
+    to_js(&page.view())
 }
 
 fn seek(page: Page, argument: &JsValue) -> ApiResult {
@@ -110,7 +110,7 @@ fn seek(page: Page, argument: &JsValue) -> ApiResult {
     } else {
         return Err("seek expects {event: 128}, {time: 1871000} (microseconds) or {end: true}".to_owned());
     }
-    to_js(&*page.view())
+    to_js(&page.view())
 }
 
 #[derive(Serialize)]
@@ -178,7 +178,7 @@ async fn load(page: Page, argument: &JsValue) -> ApiResult {
     }
     // The run is no longer the one that a lesson's question is about.
     page.controller.send(Navigation::Adopt(untrack(|| page.lesson.screen())));
-    untrack(|| to_js(&*page.view()))
+    untrack(|| to_js(&page.view()))
 }
 
 /// Fails for a code lab run, after passing it to the lab. A script can't consent on the user's behalf.

@@ -112,7 +112,7 @@ fn watch(page: Page, initial: Option<LessonStatus>, emit: impl Fn(&str, &JsValue
         let (loaded, revision) = (page.run.is_loaded(), page.run.revision());
         let (was_loaded, previous_revision) = previous.unwrap_or_default();
         if loaded && !was_loaded {
-            emit_run_event("ready", &untrack(|| to_js(&*page.view())).unwrap_or_default());
+            emit_run_event("ready", &untrack(|| to_js(&page.view())).unwrap_or_default());
         }
         if loaded && revision != previous_revision {
             let view = untrack(|| page.view());

@@ -6,7 +6,7 @@ use leptos::ev::MouseEvent;
 
 use super::player::LessonPlayer;
 use super::prose::{correction, line};
-use crate::session::use_view_mode;
+use crate::shell::use_details;
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
@@ -70,48 +70,37 @@ fn explanation(choice: &Choice) -> View {
     view! { <p class="lesson-said">{line(&choice.feedback)}</p> }
 }
 
-/// A button for the run that tests a chosen answer, if there is one. It also explains a right answer.
-#[component]
-pub fn Belief(player: LessonPlayer, choice: Choice, index: usize) -> impl IntoView {
+/// Renders the explanation of a right prediction, and a button that leaves Details for the run that tests the answer.
+pub fn belief(player: LessonPlayer) -> Option<View> {
+    let (details, (lesson, step)) = (use_details(), player.place());
+    let answer = player.read(|it| it.runner().prediction_answer().filter(|_| it.question().is_revealed()))?;
+    let index = answer.option as usize;
+    let choice = lesson.steps[step].prediction.as_ref()?.options.get(index)?;
     let label = if choice.correct { tr!("Run it") } else { tr!("Run my answer") };
-    view! {
-        {choice.correct.then(|| explanation(&choice))}
-        {choice.belief.is_some().then(|| view! { <TrialButton player index label/> })}
-    }
+    let show = move |_| {
+        player.send(QuestionInput::ShowTrial(index));
+        details.close();
+    };
+    Some(view! {
+        {choice.correct.then(|| explanation(choice))}
+        {choice.belief.is_some().then(|| view! { <button type="button" class="btn try" on:click=show>{label}</button> })}
+    })
 }
 
-/// A button that puts a trial on the stage. It is then replaced by the result and a back button.
-#[component]
-fn TrialButton(player: LessonPlayer, index: usize, label: &'static str) -> impl IntoView {
-    let mode = use_view_mode();
-    let result = Memo::new(move |_| {
-        player.read(|it| it.trial().map(|trial| (trial.failure.clone(), trial.summary())))
-    });
-    // Each button replaces the other, so the focus has to be handed over.
-    let keep_focus = |event: &MouseEvent| hand_off_focus(event, ".lesson-page", ".try");
-    let show = move |event: MouseEvent| {
-        keep_focus(&event);
-        player.send(QuestionInput::ShowTrial(index));
-    };
+/// Renders the result of the trial on the stage, and a button that leads back to the step's run.
+pub fn trial_result(player: LessonPlayer) -> Option<View> {
+    let (failure, summary) =
+        untrack(|| player.read(|it| it.trial().map(|trial| (trial.failure.clone(), trial.summary()))))?;
+    let (class, mark) = if failure.is_some() { ("found", "✕ ") } else { ("held", "✓ ") };
     let back = move |event: MouseEvent| {
-        keep_focus(&event);
+        hand_off_focus(&event, ".lesson", "#go");
         player.send(QuestionInput::ShowOwnRun);
     };
-    move || {
-        let Some((failure, summary)) = result.get() else {
-            return view! {
-                <button type="button" class="btn try" on:click=show>{label}</button>
-            };
-        };
-        let (class, mark) = if failure.is_some() { ("found", "✕ ") } else { ("held", "✓ ") };
-        // The failed assertion contains raw program values, which only the workbench shows.
-        let assertion = failure.filter(|_| mode.shows_details());
-        view! {
-            <div class="tried">
-                <p><span class=class>{mark}</span>{summary}</p>
-                {assertion.map(|text| view! { <p class="lesson-quiet">{text}</p> })}
-                <button type="button" class="btn try" on:click=back>{tr!("Back to my run")}</button>
-            </div>
-        }
-    }
+    Some(view! {
+        <div class="tried">
+            <p><span class=class>{mark}</span>{summary}</p>
+            {failure.map(|text| view! { <p class="lesson-quiet">{text}</p> })}
+            <button type="button" class="btn try" on:click=back>{tr!("Back to my run")}</button>
+        </div>
+    })
 }

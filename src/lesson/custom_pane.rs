@@ -8,6 +8,7 @@ use super::player::LessonPlayer;
 use super::{Pane, fetch_code, waiting, worksheet};
 use crate::platform::progress::ProgressStore;
 use crate::session::{Startup, use_startup};
+use crate::shell::use_details;
 use crate::ui::*;
 
 /// The lesson to play, once it has been compiled.
@@ -22,16 +23,17 @@ pub fn CustomLessonPane(
     source: LessonSource,
     #[prop(optional_no_strip)] step: Option<Screen>,
 ) -> impl IntoView {
-    let (startup, store) = (use_startup(), ProgressStore::provide());
+    let (startup, store, details) = (use_startup(), ProgressStore::provide(), use_details());
     let page = Owner::current().unwrap_or_default();
     let current = CurrentPlayer::new(None);
     // The reactive owner of the current version of the lesson.
     let lesson_owner = StoredValue::new(None::<Owner>);
     effect(move |_| {
         let Some(lesson) = source.get() else { return };
-        // The notices were about the previous version.
+        // The notices and Details were about the previous version.
         if current.with_untracked(Option::is_some) {
             clear_notices();
+            details.close();
         }
         let page = page.clone();
         leptos::task::spawn_local(async move {

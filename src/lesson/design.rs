@@ -98,11 +98,12 @@ fn pane(player: LessonPlayer) -> Option<View> {
 
 /// Returns a switch that makes this attack and later ones go on without taps.
 fn autoplay(player: LessonPlayer, phase: Memo<Option<DesignPhase>>) -> RwSignal<bool> {
-    let (is_on, playback) = (RwSignal::new(false), use_playback());
+    let (is_on, run, playback) = (RwSignal::new(false), use_run(), use_playback());
     // Dropping a timeout cancels it.
     let timeout = StoredValue::new(None::<Timeout>);
     effect(move |_| {
-        let is_due = is_on.get() && phase.get() == Some(DesignPhase::Watching) && !playback.is_playing();
+        let is_idle = !playback.is_playing() && !run.is_suspended();
+        let is_due = is_on.get() && phase.get() == Some(DesignPhase::Watching) && is_idle;
         let next = move || player.send(DesignInput::Press(DesignAction::NextMove));
         timeout.set_value(is_due.then(|| Timeout::new(AUTOPLAY_PAUSE_MS, next)));
     });

@@ -10,12 +10,10 @@ use std::sync::Arc;
 use faultline_chunk::chunk;
 use faultline_course::ExperimentSummary;
 use faultline_model::format;
-use faultline_player::runner::{LessonRunner, Phase, Screen};
 
 use self::figure::{Figure, Measurements};
 use super::player::LessonPlayer;
 use crate::platform::worker::{self, ExperimentProgress, ExperimentRequest, WorkerTask};
-use crate::session::use_view_mode;
 use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
 
@@ -25,19 +23,11 @@ chunk! {
     }
 }
 
-/// Renders the lesson's experiments. They appear on the end screen, and in the workbench once they can't give
-/// away a step's answer. Their code is loaded when they first appear.
-pub fn view(player: LessonPlayer) -> View {
-    let mode = use_view_mode();
+/// Renders the lesson's experiments while `open` is set. Their code is loaded when they first appear.
+pub fn view(player: LessonPlayer, open: Memo<bool>) -> View {
     if player.lesson().experiments.is_empty() {
         return ().into_view();
     }
-    let open = Memo::new(move |_| {
-        player.with(|runner| match runner.screen() {
-            Screen::Step(_) => mode.shows_details() && LessonRunner::phase(runner) > Phase::Watch,
-            Screen::End => true,
-        })
-    });
     let was_opened = Memo::new(move |previous| previous == Some(&true) || open.get());
     let experiments = move || lazy(tr!("The experiments"), move || show_experiments(player, open));
     (move || was_opened.get().then(experiments)).into_view()

@@ -1,4 +1,4 @@
-//! A lesson's workbench panels: one node's state, the event log, clocks and reachability.
+//! The panels that a lesson adds to Details: one node's state, the event log, clocks and reachability.
 
 use faultline_course::Panel;
 use faultline_model::{NodeId, format};

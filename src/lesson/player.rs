@@ -21,7 +21,7 @@ use gloo_timers::callback::Timeout;
 use super::place::Place;
 use super::scroll::{begin_reading, focus_untried_answer, show_feedback};
 use super::status::{stage_config, status};
-use super::{design, end, fetch_code};
+use super::{design, end, fetch_code, sandbox};
 use crate::platform::exchange::use_exchange;
 use crate::platform::progress::{ProgressStore, today};
 use crate::platform::visit::{self, Start};
@@ -30,6 +30,7 @@ use crate::session::{
     Speed, StageEffects, StageSetup, ViewMode, use_controller, use_current_lesson, use_editor, use_navigator,
     use_playback, use_restrictions, use_run, use_stage_effects, use_stage_setup, use_startup, use_view_mode,
 };
+use crate::shell::use_details;
 use crate::ui::widgets::{focus_on, is_focus_lost, spawn_eager, when_fetched};
 use crate::ui::*;
 
@@ -48,7 +49,7 @@ handle! {
 
 /// The state behind a [`LessonPlayer`].
 pub struct PlayerSignals {
-    run: CurrentRun,
+    pub run: CurrentRun,
     navigator: Navigator,
     playback: Playback,
     editor: RunEditor,
@@ -57,9 +58,13 @@ pub struct PlayerSignals {
     effects: StageEffects,
     current_lesson: CurrentLesson,
     restrictions: Restrictions,
-    /// The store for the learner's progress, or `None` for an incident replay, which has no progress.
+    /// The store for the learner's progress, or `None` for an incident replay or Details, which have no progress.
     store: Option<ProgressStore>,
     player: StoredValue<Player>,
+    /// The inputs that have arrived while the run was suspended, such as the result of a search.
+    postponed: StoredValue<Vec<Input>>,
+    /// A reason to refuse every change to the run, whatever the player allows.
+    pub refusal: StoredValue<Option<&'static str>>,
     /// Notifies the readers of `player`. It doesn't fire for ticks and events that only move the run along.
     changed: RwSignal<()>,
     /// Whether the final screen shows the quiz instead of the summary.
@@ -115,7 +120,7 @@ impl LessonPlayer {
         let (seed, cursor) = untrack(|| (run.scenario().map(|loaded| loaded.seed), run.cursor()));
         // A linked run's seed belongs to that run only.
         let seed = seed.filter(|seed| *seed != scenario.seed && is_linked != Ok(true));
-        let this = LessonPlayer::attach(Some(store), Player::new(runner, seed));
+        let this = LessonPlayer::attach(Some(store), Player::new(runner, seed)).with_details();
         match is_linked {
             Ok(true) => this.adopt(screen),
             Ok(false) => this.enter_at(cursor),
@@ -130,12 +135,18 @@ impl LessonPlayer {
 
     /// Creates a player for the short replay of an incident.
     pub fn for_replay(incident: Arc<Lesson>) -> LessonPlayer {
-        LessonPlayer::attach(None, new_player(None, incident))
+        LessonPlayer::attach(None, new_player(None, incident)).with_details()
+    }
+
+    /// Makes the page's Details open on this player's run.
+    fn with_details(self) -> LessonPlayer {
+        use_details().offer(move || sandbox::fetch_details(self));
+        self
     }
 
     /// Creates a player that has yet to enter its step or adopt a run.
-    pub fn attached(store: ProgressStore, lesson: Lesson) -> LessonPlayer {
-        LessonPlayer::attach(Some(store), new_player(Some(store), Arc::new(lesson)))
+    pub fn attached(store: Option<ProgressStore>, lesson: Lesson) -> LessonPlayer {
+        LessonPlayer::attach(store, new_player(store, Arc::new(lesson)))
     }
 
     /// Switches to another lesson, without loading a run.
@@ -167,6 +178,8 @@ impl LessonPlayer {
             restrictions: use_restrictions(),
             store,
             player: StoredValue::new(player),
+            postponed: StoredValue::new(vec![]),
+            refusal: StoredValue::new(None),
             changed: RwSignal::new(()),
             quiz_open: RwSignal::new(false),
             is_celebrating: RwSignal::new(false),
@@ -182,6 +195,10 @@ impl LessonPlayer {
                 this.next();
                 Flow::Continue
             }
+            // The API names the screen of the page's lesson, which Details doesn't have.
+            Input::Navigate(Navigation::Adopt(_)) if store.is_none() => {
+                this.dispatch(Navigation::Adopt(None).into())
+            }
             input => this.dispatch(input),
         };
         use_controller().attach(on_input, move |target| this.tap(target));
@@ -194,6 +211,12 @@ impl LessonPlayer {
             when_fetched(load_adviser, move |advise| advise(this));
         }
         effect(move |_| {
+            if run.is_suspended() {
+                return;
+            }
+            for input in this.postponed.try_update_value(std::mem::take).unwrap_or_default() {
+                this.send(input);
+            }
             run.revision();
             let is_playing = playback.is_playing();
             untrack(|| if is_playing { this.publish_staging() } else { this.send(Input::Seek) });
@@ -299,7 +322,7 @@ impl LessonPlayer {
 
     /// Makes the move that is attached to a tapped part of the stage. Returns `false` if there is none.
     fn tap(self, target: scene::Target) -> bool {
-        if untrack(|| self.mode.shows_details()) || self.faults_disabled() {
+        if self.faults_disabled() {
             return false;
         }
         let answer =
@@ -347,6 +370,10 @@ impl LessonPlayer {
     }
 
     fn dispatch(self, input: Input) -> Flow {
+        if untrack(|| self.run.is_suspended()) {
+            self.postponed.update_value(|inputs| inputs.push(input));
+            return Flow::Continue;
+        }
         let animation_state = || {
             let state = |timeline: &Timeline| {
                 self.player.with_value(|it| Some((it.run()?.animation_state(timeline), it.holds_messages())))
@@ -494,7 +521,8 @@ impl LessonPlayer {
     fn publish(self) {
         self.changed.set(());
         let player = &*self.player.read_value();
-        let config = stage_config(player);
+        let mut config = stage_config(player);
+        config.refusal = config.refusal.or(self.refusal.get_value());
         self.setup.set_config(if self.faults_disabled() { config.read_only() } else { config });
         self.navigator.set_end_cursor(player.run().and_then(|run| run.end));
         let Some(store) = self.store else { return };

@@ -18,15 +18,19 @@ const MAX_SEGMENTS: usize = 3;
 
 #[component]
 pub fn PlaygroundPane(player: LessonPlayer, dares: Vec<Goal>, controls: Vec<Control>) -> impl IntoView {
+    view! { {dare_list(player, dares)} {control_list(player, controls)} }
+}
+
+pub fn dare_list(player: LessonPlayer, dares: Vec<Goal>) -> View {
     let heading = if player.lesson().is_outage() { tr!("Goals") } else { tr!("Dares") };
     let count = dares.len();
     let dares = dares.into_iter().enumerate().map(|(index, goal)| dare(player, index, goal)).collect_view();
-    let controls =
-        controls.into_iter().enumerate().map(|(index, it)| control(player, index, it)).collect_view();
-    view! {
-        <ul class="dares" role="list" aria-label=heading hidden={count == 0} style=format!("--rows:{count}")>{dares}</ul>
-        <div class="controls">{controls}</div>
-    }
+    view! { <ul class="dares" role="list" aria-label=heading hidden={count == 0} style=format!("--rows:{count}")>{dares}</ul> }
+}
+
+pub fn control_list(player: LessonPlayer, controls: Vec<Control>) -> View {
+    let controls = controls.into_iter().enumerate().map(|(index, it)| control(player, index, it));
+    view! { <div class="controls">{controls.collect_view()}</div> }
 }
 
 /// A dare, which is a single line unless it's the current one.

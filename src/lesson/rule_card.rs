@@ -102,12 +102,8 @@ fn item(Row { line, change }: Row, marks: Marks, blank: Option<View>) -> View {
 /// The current step's card, if it has one.
 #[component]
 pub fn LiveRules(player: LessonPlayer, pager: Option<Pager>) -> impl IntoView {
-    // A sandbox replaces its lesson when the settings change.
-    let settings =
-        Memo::new(move |_| player.with(|runner| (runner.lesson().slug.clone(), runner.lesson().set.clone())));
     let screen = Memo::new(move |_| player.with(LessonRunner::screen));
     move || {
-        settings.track();
         let Screen::Step(step) = screen.get() else { return None };
         untrack(|| Some(dock(player, pager, StepCard::new(&player.lesson(), step)?)))
     }

@@ -35,7 +35,7 @@ pub fn use_fold(card: NodeRef<Div>, scroller: &'static str) -> RwSignal<bool> {
     on_window(resize, move |_| is_folded.set(false));
     effect(move |_| {
         size.height.track();
-        if mode.shows_details() || mode.is_presenting() {
+        if mode.is_presenting() {
             is_folded.set_if_changed(false);
         } else if let Some(card) = card.get().filter(|_| !is_folded.get()) {
             request_animation_frame(move || {

@@ -8,33 +8,19 @@ use faultline_player::DialInput;
 use faultline_player::activity::DialState;
 use faultline_player::runner::{LessonRunner, Phase};
 
-use super::card::{Belief, are_many};
+use super::card::{are_many, trial_result};
 use super::chart::LiveChart;
 use super::design;
 use super::goals::{AttemptFeedback, Goals, SliderAims, TaskStatus};
-use super::knobs::Knobs;
-use super::panels::Panels;
 use super::player::LessonPlayer;
 use super::playground::PlaygroundPane;
 use super::prose::{blocks, correction, line};
 use super::scroll::{focus_primary_button, show_feedback};
-use crate::session::{Feature, use_restrictions, use_stage_setup, use_view_mode};
+use crate::session::{Feature, use_restrictions, use_stage_setup};
 use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
 
-chunk! {
-    panes: fn show_details(player: LessonPlayer) -> LazyPane {
-        Rc::new(move || view! {
-            <Knobs player/>
-            <Panels player/>
-        })
-    }
-}
-chunk! {
-    panes: fn show_belief(player: LessonPlayer, choice: Choice, index: usize) -> LazyPane {
-        Rc::new(move || view! { <Belief player choice=choice.clone() index/> })
-    }
-}
+chunk! { panes: fn show_trial(player: LessonPlayer) -> LazyPane { Rc::new(move || trial_result(player).into_view()) } }
 chunk! {
     figures: pub fn show_chart(player: LessonPlayer, chart: Chart) -> LazyPane {
         Rc::new(move || view! { <LiveChart player chart=chart.clone()/> })
@@ -50,7 +36,6 @@ chunk! {
 /// The step with the given index.
 #[component]
 pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
-    let mode = use_view_mode();
     let lesson = player.lesson();
     let Some(content) = lesson.steps.get(step) else {
         return ().into_view();
@@ -87,9 +72,6 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
         {goals}
         {below}
         <FollowUp player/>
-        <Show when=move || mode.shows_details()>
-            {lazy(tr!("The details"), move || show_details(player))}
-        </Show>
     }
 }
 
@@ -150,14 +132,12 @@ pub fn Explanation(player: LessonPlayer, explanation: Vec<Block>) -> impl IntoVi
 /// The prediction. Pressing an answer starts the run that tests it.
 #[component]
 fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
-    let mode = use_view_mode();
     let chosen =
         Memo::new(move |_| player.with(LessonRunner::prediction_answer).map(|it| it.option as usize));
     let is_revealed = Memo::new(move |_| player.read(|it| it.question().is_revealed()));
     let awaits_moves = Memo::new(move |_| {
         chosen.get().is_some() && !is_revealed.get() && player.with(LessonRunner::phase) == Phase::Solve
     });
-    let question = StoredValue::new(prediction.clone());
     let limits = use_restrictions();
     let (hidden, closed) = (limits.hidden.contains(&Feature::Answers), limits.disables(Feature::Answers));
     let option = move |(index, option): (usize, Choice)| {
@@ -189,12 +169,6 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
     };
     let (is_short, has_many) = (prediction.has_short_options(), are_many(prediction.options.len()));
     let options = prediction.options.into_iter().enumerate().map(option).collect_view();
-    // The workbench offers the answer's own run.
-    let belief = move || {
-        let index = chosen.get().filter(|_| is_revealed.get() && mode.shows_details())?;
-        let choice = question.with_value(|question| question.options.get(index).cloned())?;
-        Some(lazy(tr!("The answer"), move || show_belief(player, choice.clone(), index)))
-    };
     view! {
         <div class="answers asked" class:short=is_short class:many=has_many role="group" aria-labelledby="question">
             <p class="question" id="question">{line(&prediction.question)}</p>
@@ -204,7 +178,7 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
             show_feedback();
             view! { <p class="lesson-then try-it">{tr!("Now try it, and see if you’re right.")}</p> }
         })}
-        {belief}
+        <Show when=move || player.read(|it| it.trial().is_some())>{lazy(tr!("The answer"), move || show_trial(player))}</Show>
     }
 }
 

@@ -14,7 +14,7 @@ use leptos::ev::Custom;
 use super::player::LessonPlayer;
 use super::prose::{blocks, line};
 use super::{fetch_code, rule_card};
-use crate::session::{self, use_editor, use_view_mode};
+use crate::session::{self, use_editor};
 use crate::ui::widgets::LazyPane;
 use crate::ui::*;
 use crate::workbench::history::load_order;
@@ -246,7 +246,6 @@ fn picture(lesson: &Lesson, step: usize, at_outcome: bool, history: Option<LazyP
         timeline.seek(outcome);
     }
     session::provide();
-    use_view_mode().set_details(false);
     use_editor().open(timeline);
     history()
 }

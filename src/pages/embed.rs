@@ -11,15 +11,13 @@ use faultline_course::find_lesson;
 use leptos::ev::WheelEvent;
 use leptos::html::Div;
 
-use super::lab;
-use super::sandbox::{self, Sandbox};
-use crate::lesson::{EmbeddedLessonPane, LessonStage};
+use super::{lab, sandbox};
+use crate::lesson::{EmbeddedLessonPane, LessonStage, Sandbox};
 use crate::platform::lab::EMBED_SLUG;
 use crate::platform::page_url::{Controls, EmbedView, PageUrl};
-use crate::platform::progress::ProgressStore;
 use crate::session::{Feature, use_navigator, use_playback, use_run, use_stage_setup, use_view_mode};
-use crate::shell::{CompactTransport, keys, present};
-use crate::ui::widgets::{LazyPane, PaneFuture, lazy, lazy_from};
+use crate::shell::{CompactTransport, keys, present, use_details};
+use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
 use crate::workbench::history::StageOrHistory;
 use crate::workbench::spacetime::load_diagram;
@@ -32,8 +30,8 @@ const SANDBOX_PREFIX: &str = "free/";
 /// The contents of an embed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum EmbedContent {
-    /// The whole lesson.
-    Lesson,
+    /// A whole lesson or sandbox.
+    Whole,
     /// Only the stage or only the space-time diagram.
     SingleView,
     /// The stage with the space-time diagram below it.
@@ -47,8 +45,8 @@ impl EmbedContent {
         match self {
             _ if width == 0.0 => 0.0,
             // The phone's layout needs a phone's height.
-            EmbedContent::Lesson if width < 600.0 => 664.0,
-            EmbedContent::Lesson => 560.0,
+            EmbedContent::Whole if width < 600.0 => 664.0,
+            EmbedContent::Whole => 560.0,
             EmbedContent::SingleView => (width * 0.6 + 40.0).clamp(440.0, 600.0).round(),
             EmbedContent::Both => EmbedContent::SingleView.height(width) + 200.0,
         }
@@ -59,10 +57,10 @@ impl EmbedContent {
 #[component]
 pub fn Embed(mut url: PageUrl) -> impl IntoView {
     let slug = url.page.slug();
-    // Embeds have no workbench; the footer links to the full page instead.
-    url.restrictions.hidden.push(Feature::Details);
+    // A single view has no Details; the footer links to the full page instead.
+    url.restrictions.hidden.extend(url.view.map(|_| Feature::Details));
     shell::start_session(&url);
-    let (run, navigator, playback) = (use_run(), use_navigator(), use_playback());
+    let (run, navigator, playback) = (use_run().pinned(), use_navigator(), use_playback());
     let mode = use_view_mode();
     // An embed has no room for the list of shortcuts, so show a summary.
     keys::listen(move || {
@@ -89,14 +87,15 @@ pub fn Embed(mut url: PageUrl) -> impl IntoView {
     };
     let embed = NodeRef::<Div>::new();
     let content = match url.view {
-        None if sandbox_protocol.is_none() => EmbedContent::Lesson,
+        None if slug != EMBED_SLUG => EmbedContent::Whole,
         Some(EmbedView::Both) => EmbedContent::Both,
         _ => EmbedContent::SingleView,
     };
-    mode.set_presenting(url.present && content == EmbedContent::Lesson);
-    use_page_layout().is_embedded_lesson.set(content == EmbedContent::Lesson);
+    let is_sandbox = content == EmbedContent::Whole && sandbox_protocol.is_some();
+    mode.set_presenting(url.present && content == EmbedContent::Whole);
+    use_page_layout().is_embedded_lesson.set(content == EmbedContent::Whole);
     deck::listen(sandbox_protocol.is_none() && url.view.is_some());
-    if content != EmbedContent::Lesson {
+    if content != EmbedContent::Whole || is_sandbox && !url.present {
         let has_end = move || navigator.end_cursor().is_some();
         keys::on_page_key(move |direction| !has_end() && deck::turn_open_run(run, playback, direction));
     }
@@ -109,19 +108,23 @@ pub fn Embed(mut url: PageUrl) -> impl IntoView {
     let width = use_element_size(embed).width;
     let height = Memo::new(move |_| content.height(width.get()));
     api::install_embed(height.into());
-    mode.set_details(slug == EMBED_SLUG || sandbox_protocol.is_some() && url.workbench);
-    let footer = footer::view(title.clone(), path, content == EmbedContent::Lesson);
-    let bar = untrack(|| mode.is_presenting()).then(|| present::bar(Signal::stored(title.clone())));
+    mode.set_details(is_sandbox);
+    // The sandbox's view has a header of its own.
+    let is_plain = move || !is_sandbox && !run.is_suspended();
+    let has_bar = !is_sandbox && untrack(|| mode.is_presenting());
+    let title = Signal::stored(title);
+    let footer = move || footer::view(title.get(), path.clone(), content == EmbedContent::Whole);
     let player = match sandbox_protocol {
         Some(_) if slug == EMBED_SLUG => lazy(tr!("The code lab"), move || load_lab_player(url.clone())),
-        Some(protocol) => sandbox_player(protocol, url),
-        None => lesson_player(&url, slug, title),
+        Some(protocol) => sandbox_player(protocol, url, title),
+        None => view! { <Provider value=run>{lesson_player(&url, slug, title.get_untracked())}</Provider> },
     };
     view! {
-        <div class="app plain embed" class:presenting=move || mode.is_presenting() node_ref=embed on:wheel:capture=on_wheel>
-            {bar}
+        <div class="app embed" class:plain=is_plain class:presenting=move || mode.is_presenting() node_ref=embed on:wheel:capture=on_wheel>
+            {has_bar.then(|| present::bar(title, None))}
+            {use_details().view()}
             {player}
-            {footer}
+            <Show when=is_plain>{footer()}</Show>
             <LiveRegion/>
         </div>
     }
@@ -129,7 +132,7 @@ pub fn Embed(mut url: PageUrl) -> impl IntoView {
 
 /// Renders a whole lesson, or a single step without its text.
 fn lesson_player(url: &PageUrl, slug: String, title: String) -> View {
-    let setup = use_stage_setup();
+    let (run, setup) = (use_run(), use_stage_setup());
     let step = url.step;
     let lesson = match url.view {
         // Show the whole lesson unless the URL selects a view.
@@ -137,9 +140,9 @@ fn lesson_player(url: &PageUrl, slug: String, title: String) -> View {
         Some(_) => view! { <h1 class="sr">{title}</h1><LessonStage slug step/> },
     };
     let (view, controls) = (url.view, url.controls);
-    let has_diagram = move || view.is_none() && setup.config().show_diagram;
+    let has_diagram = move || view.is_none() && !run.is_suspended() && setup.config().show_diagram;
     view! {
-        <main class="player" data-view=view_attribute(view) class:drawn=has_diagram>
+        <main class="player" data-view=view_attribute(view) class:drawn=has_diagram hidden=move || run.is_suspended()>
             {lesson}
             {panes(view, controls, true)}
             <Show when=has_diagram><div class="pane pane-diagram">{lazy(tr!("The diagram"), load_diagram)}</div></Show>
@@ -147,29 +150,25 @@ fn lesson_player(url: &PageUrl, slug: String, title: String) -> View {
     }
 }
 
-/// Renders a sandbox once its protocol has loaded.
-fn sandbox_player(protocol: String, url: PageUrl) -> View {
-    let (view, controls) = (Some(url.view.unwrap_or_default()), url.controls);
-    let loader = sandbox::Loader::new();
-    let fetch = move || -> PaneFuture {
-        let (protocol, url) = (protocol.clone(), url.clone());
-        Box::pin(async move {
-            let prepared = loader.prepare(&protocol).await?;
-            let pane: LazyPane = Rc::new(move || {
-                untrack(|| Sandbox::start(ProgressStore::provide_separate(None), &prepared, &url));
-                view! {
-                    <main class="player" data-view=view_attribute(view)>
-                        <h1 class="sr">{translate(prepared.info.name)}</h1>
-                        {panes(view, controls, false)}
-                    </main>
-                }
-            });
-            Ok(pane)
-        })
-    };
-    lazy_from(tr!("The protocol"), fetch)
+/// Renders a whole sandbox, or only the views of its run that the URL selects.
+fn sandbox_player(protocol: String, url: PageUrl, title: Signal<String>) -> View {
+    let (view, controls) = (url.view, url.controls);
+    sandbox::load(protocol, url, move |sandbox| match view {
+        None => lazy(tr!("The sandbox"), move || load_sandbox_view(sandbox, controls)),
+        Some(_) => view! {
+            <main class="player" data-view=view_attribute(view)>
+                <h1 class="sr">{title.get()}</h1>
+                {panes(view, controls, false)}
+            </main>
+        },
+    })
 }
 
+chunk! {
+    panes: fn load_sandbox_view(sandbox: Sandbox, controls: Controls) -> LazyPane {
+        Rc::new(move || untrack(|| sandbox.view(controls)))
+    }
+}
 chunk! {
     /// Loads the player for a code lab run, which asks before running the code.
     lab: fn load_lab_player(url: PageUrl) -> LazyPane {
@@ -199,15 +198,13 @@ fn view_attribute(view: Option<EmbedView>) -> &'static str {
 fn panes(embed_view: Option<EmbedView>, controls: Controls, is_lesson: bool) -> impl IntoView {
     let transport = move || match controls {
         Controls::Full if is_lesson => Some(view! { <CompactTransport always=embed_view.is_some()/> }),
-        Controls::Full | Controls::Play => {
-            Some(view! { <div class="pane-transport"><Transport controls/></div> })
-        }
+        Controls::Full | Controls::Play => Some(view! { <Transport controls/> }),
         Controls::None => None,
     };
     let diagram_only = embed_view == Some(EmbedView::Spacetime);
     let has_diagram = matches!(embed_view, Some(EmbedView::Spacetime | EmbedView::Both));
     view! {
-        {(!diagram_only).then(|| view! { <div class="pane pane-stage"><StageOrHistory bar=false/>{transport()}</div> })}
+        {(!diagram_only).then(|| view! { <div class="pane pane-stage"><StageOrHistory/>{transport()}</div> })}
         {has_diagram.then(|| view! {
             <div class="pane pane-diagram">{lazy(tr!("The diagram"), load_diagram)}{diagram_only.then(transport)}</div>
         })}

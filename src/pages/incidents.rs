@@ -8,10 +8,9 @@ use faultline_course::find_lesson;
 use crate::api;
 use crate::lesson::IncidentPane;
 use crate::platform::page_url::PageUrl;
-use crate::session::{use_run, use_view_mode};
+use crate::session::use_run;
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
-use crate::workbench::Pane;
 
 /// Renders the page of the incident that `url` names.
 #[component]
@@ -25,8 +24,7 @@ pub fn Incident(url: PageUrl) -> impl IntoView {
         return ().into_view();
     }
     shell::start_session(&url);
-    let (run, mode) = (use_run(), use_view_mode());
-    mode.set_details(shell::details_were_open());
+    let run = use_run();
     api::install();
     let title = RwSignal::new(None::<String>);
     let heading = Signal::derive(move || Heading {
@@ -36,11 +34,10 @@ pub fn Incident(url: PageUrl) -> impl IntoView {
             .metadata()
             .map(|metadata| metadata.slug.to_owned())
             .filter(|slug| catalog::find(slug).is_ok()),
-        left_tab_label: tr!("Incident"),
     });
     let step = url.step;
     let left = Rc::new(move || view! { <IncidentPane slug=slug.clone() step title/> });
-    view! { <Player heading first=Pane::Lesson left/> }
+    view! { <Player heading left/> }
 }
 
 /// Returns `true` if a linked run of the lesson `owner` belongs on another incident's page than `slug`'s.

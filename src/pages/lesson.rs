@@ -8,17 +8,15 @@ use faultline_course::find_lesson;
 use crate::api;
 use crate::lesson::LessonPane;
 use crate::platform::page_url::PageUrl;
-use crate::session::{use_current_lesson, use_run, use_view_mode};
+use crate::session::{use_current_lesson, use_run};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
-use crate::workbench::Pane;
 
 /// Renders the page for the lesson or puzzle `slug`.
 #[component]
 pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
     shell::start_session(&url);
-    let (run, mode, current_lesson) = (use_run(), use_view_mode(), use_current_lesson());
-    mode.set_details(shell::details_were_open());
+    let (run, current_lesson) = (use_run(), use_current_lesson());
     api::install();
     if url.view.is_some() {
         notify(Severity::Info, tr!("The view parameter applies only to embeds."));
@@ -35,10 +33,9 @@ pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
                 .metadata()
                 .map(|metadata| metadata.slug.to_owned())
                 .filter(|slug| catalog::find(slug).is_ok()),
-            left_tab_label: tr!("Lesson"),
         }
     });
     let step = url.step;
     let left = Rc::new(move || view! { <LessonPane slug=slug.clone() step/> });
-    view! { <Player heading first=Pane::Lesson left/> }
+    view! { <Player heading left/> }
 }

@@ -162,6 +162,19 @@ impl Exchange {
         handoff::receive(self);
     }
 
+    /// Uses another callback until the current owner is cleaned up. No previous run is carried into or out of that time.
+    pub fn divert(self, on_run_replaced: impl Fn() + 'static) {
+        let own = StoredValue::new(self.on_run_replaced.get_value());
+        let switch_to = move |callback| {
+            self.start_job();
+            self.previous.set_value(None);
+            self.status.set(ExchangeStatus::Idle);
+            self.on_run_replaced.set_value(callback);
+        };
+        switch_to(Some(Rc::new(on_run_replaced)));
+        on_cleanup(move || switch_to(own.get_value()));
+    }
+
     /// Returns the lesson screen that the most recently opened run belongs to, if known.
     pub fn opened_screen(self) -> Option<Screen> {
         self.screens.get_value().0
@@ -204,12 +217,6 @@ impl Exchange {
             callback();
         }
         self.replacement_count.update(|count| *count += 1);
-    }
-
-    /// Replaces the current run, and shows `message` with a button that restores it.
-    pub fn replace_run_with_undo(self, timeline: Timeline, message: &str) {
-        self.replace_run(timeline, None);
-        self.show_message(false, message.to_owned(), true);
     }
 
     /// Swaps the current run with the previous one.

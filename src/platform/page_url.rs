@@ -98,7 +98,7 @@ pub struct PageUrl {
     pub controls: Controls,
     /// `present`: whether the page opens in presentation mode.
     pub present: bool,
-    /// `workbench`: whether a sandbox opens with Details and the protocol's default run, instead of its playground.
+    /// `workbench`: whether a sandbox opens with the protocol's default run, instead of its first situation.
     /// A linked run that didn't start in a playground implies it.
     pub workbench: bool,
     pub layout: Option<Arrangement>,

@@ -27,11 +27,11 @@ pub enum StepDirection {
 /// handlers.
 #[derive(Clone, Copy)]
 pub struct Controller {
-    handlers: StoredValue<Option<Handlers>>,
+    pub(super) handlers: StoredValue<Option<Handlers>>,
 }
 
 #[derive(Clone)]
-struct Handlers {
+pub(super) struct Handlers {
     on_input: Rc<dyn Fn(Input) -> Flow>,
     on_tap: Rc<dyn Fn(Target) -> bool>,
 }

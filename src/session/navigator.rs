@@ -51,7 +51,7 @@ impl Navigator {
     /// Steps forward one event. Returns `false` if there is none to step to.
     pub fn step(self) -> bool {
         // Unless Details is open, only a move takes a task beyond its last event.
-        let awaits_move = untrack(|| self.publisher.is_simplified.get() && self.setup.config().pauses_time);
+        let awaits_move = untrack(|| !self.publisher.shows_details.get() && self.setup.config().pauses_time);
         let stepped = !(awaits_move && self.is_at_end()) && self.run_event();
         self.show_event();
         stepped
@@ -91,7 +91,7 @@ impl Navigator {
     /// Moves the cursor before the first event that hasn't been forgotten. A lesson stops at the end of its
     /// setup.
     pub fn seek_to_start(self) {
-        let skips_setup = self.publisher.is_simplified.get_untracked();
+        let skips_setup = !self.publisher.shows_details.get_untracked();
         self.seek(if skips_setup { self.publisher.start_cursor.get_untracked() } else { 0 });
     }
 

@@ -31,6 +31,7 @@ pub struct PlaybackState {
     controller: Controller,
     is_playing: RwSignal<bool>,
     speed: RwSignal<Speed>,
+    is_slowed: StoredValue<bool>,
     reduces_motion: Signal<bool>,
     time_skip_label: RwSignal<Option<String>>,
 }
@@ -48,6 +49,7 @@ impl Playback {
             controller: use_controller(),
             is_playing: RwSignal::new(false),
             speed: RwSignal::new(Speed::default()),
+            is_slowed: StoredValue::new(false),
             reduces_motion: use_media_query("(prefers-reduced-motion: reduce)"),
             time_skip_label: RwSignal::new(None),
         })
@@ -63,6 +65,11 @@ impl Playback {
 
     pub fn set_speed(self, speed: Speed) {
         self.speed.set(speed);
+    }
+
+    /// Slows playback at any speed, so that the learner can aim at a message.
+    pub fn set_slowed(self, is_slowed: bool) {
+        self.is_slowed.set_value(is_slowed);
     }
 
     /// Returns `true` if the user's system requests reduced motion. Playback then jumps from event to event.

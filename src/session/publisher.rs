@@ -1,5 +1,6 @@
 //! The boundary between the [`Engine`] and the reactive panes, which see a change only once it's published.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use faultline_model::Time;
@@ -11,18 +12,10 @@ use crate::ui::*;
 
 /// The [`Snapshot::load`] above which traffic is heavy, and the UI is updated less often during playback.
 const HEAVY_LOAD: usize = 300;
-/// The number of frames between updates of the throttled panes under heavy traffic.
+/// The number of frames between updates of the side panel under heavy traffic.
 const PANE_UPDATE_FRAMES: u32 = 60;
-/// The frame of that cycle in which each [`ThrottledPane`] updates. The stage updates in neither, so that their
-/// costs never add up.
-const PANE_UPDATE_OFFSETS: [u32; 2] = [3, 33];
-
-/// A text-heavy pane that updates less often under heavy traffic.
-#[derive(Clone, Copy)]
-pub enum ThrottledPane {
-    Inspector,
-    Diagram,
-}
+/// The frame of that cycle in which the panel updates. The stage doesn't, so that their costs never add up.
+const PANE_UPDATE_OFFSET: u32 = 3;
 
 /// All state that depends on the cursor. [`CurrentRun`](super::CurrentRun) explains the counters and positions.
 #[derive(Clone, Default)]
@@ -62,13 +55,15 @@ pub struct PublisherState {
     /// The position in the cycle of [`PANE_UPDATE_FRAMES`].
     frame: StoredValue<u32>,
     pub(super) snapshot: RwSignal<Snapshot>,
-    /// A copy of `snapshot` for each [`ThrottledPane`].
-    pub(super) throttled: [RwSignal<Snapshot>; 2],
+    /// A copy of `snapshot` for the side panel, which updates less often under heavy traffic.
+    pub(super) throttled: RwSignal<Snapshot>,
     /// The displayed simulation time, in microseconds.
     pub(super) time_us: RwSignal<f64>,
-    /// Whether views have the lesson's labels instead of the protocol's.
-    pub(super) is_simplified: RwSignal<bool>,
-    /// The number of setup events, which a simplified view doesn't narrate.
+    /// Whether the sandbox's view is on.
+    pub(super) shows_details: RwSignal<bool>,
+    /// A lesson's run and its last snapshot, while Details works on a copy.
+    pub(super) suspended: RwSignal<Option<(Engine, Rc<Snapshot>)>>,
+    /// The number of setup events, which a view doesn't narrate.
     pub(super) start_cursor: RwSignal<u32>,
 }
 
@@ -79,9 +74,10 @@ impl Publisher {
             setup: use_stage_setup(),
             frame: StoredValue::new(0),
             snapshot: RwSignal::new(Snapshot::default()),
-            throttled: [(); 2].map(|()| RwSignal::new(Snapshot::default())),
+            throttled: RwSignal::new(Snapshot::default()),
             time_us: RwSignal::new(0.0),
-            is_simplified: RwSignal::new(false),
+            shows_details: RwSignal::new(false),
+            suspended: RwSignal::new(None),
             start_cursor: RwSignal::new(0),
         })
     }
@@ -103,6 +99,21 @@ impl Publisher {
         Some(previous.timeline)
     }
 
+    /// Sets the engine aside, which leaves no run loaded.
+    pub(super) fn suspend(self) {
+        let engine = self.engine.try_update_value(Option::take).flatten();
+        self.suspended.set(engine.map(|engine| (engine, untrack(|| self.snapshot.read()))));
+    }
+
+    /// Brings back the engine that was set aside, and publishes it.
+    pub(super) fn resume(self) {
+        let Some((engine, last)) = self.suspended.try_update(Option::take).flatten() else { return };
+        self.engine.set_value(Some(Engine { events_changed: true, ..engine }));
+        // A view may repeat the narration of the one before it.
+        self.snapshot.set(Snapshot { view: last.view.clone(), ..self.snapshot.get_untracked() });
+        self.publish();
+    }
+
     /// Returns the engine's cursor, which may be ahead of the published one.
     pub(super) fn cursor(self) -> u32 {
         self.read(|engine| engine.timeline.cursor()).unwrap_or(0)
@@ -111,7 +122,7 @@ impl Publisher {
     /// Publishes a snapshot to all panes.
     pub(super) fn publish(self) {
         self.update_snapshot();
-        self.throttled.iter().for_each(|pane| pane.set(self.snapshot.get_untracked()));
+        self.throttled.set(self.snapshot.get_untracked());
     }
 
     /// Publishes a snapshot and resets the displayed time to the world's time.
@@ -126,30 +137,24 @@ impl Publisher {
         self.frame.set_value(frame);
         // Messages keep moving between the stage's updates.
         let stage_update_frames = if self.snapshot.with_untracked(Snapshot::load) > 1_000 { 12 } else { 10 };
-        if !is_throttled && self.is_any_pane_stale() {
+        if !is_throttled && self.is_stale(self.throttled) {
             self.publish();
         } else if frame.is_multiple_of(stage_update_frames) && self.is_stale(self.snapshot) {
             self.update_snapshot();
-        } else if let Some(pane) = PANE_UPDATE_OFFSETS.iter().position(|offset| *offset == frame)
-            && self.is_stale(self.throttled[pane])
-        {
-            self.throttled[pane].set(self.snapshot.get_untracked());
+        } else if frame == PANE_UPDATE_OFFSET && self.is_stale(self.throttled) {
+            self.throttled.set(self.snapshot.get_untracked());
         }
     }
 
     /// Publishes any updates that were throttled during playback.
     pub(super) fn catch_up(self) {
-        if self.edit(Engine::refresh_previous_world) == Some(true) || self.is_any_pane_stale() {
+        if self.edit(Engine::refresh_previous_world) == Some(true) || self.is_stale(self.throttled) {
             self.publish();
         }
     }
 
     fn is_stale(self, published: RwSignal<Snapshot>) -> bool {
         published.with_untracked(|snapshot| snapshot.cursor) != self.cursor()
-    }
-
-    fn is_any_pane_stale(self) -> bool {
-        self.throttled.iter().any(|pane| self.is_stale(*pane))
     }
 
     fn update_snapshot(self) {
@@ -176,12 +181,10 @@ impl Publisher {
     fn build_view(self, engine: &Engine, last: &WorldView) -> WorldView {
         let mut view = engine.timeline.view();
         self.setup.view_filter()(&engine.timeline, &mut view);
-        if self.is_simplified.get() {
-            let labels = &self.setup.config().labels;
-            view.because = engine.narrate(labels, &view, last);
-            labels.apply(&mut view);
-            view.because.take_if(|_| engine.timeline.cursor() <= self.start_cursor.get());
-        }
+        let labels = &self.setup.config().labels;
+        view.because = engine.narrate(labels, &view, last);
+        labels.apply(&mut view);
+        view.because.take_if(|_| engine.timeline.cursor() <= self.start_cursor.get());
         view
     }
 }

@@ -8,7 +8,7 @@ pub enum Feature {
     /// The answer choices. Without them, the main button reveals the outcome of a question.
     Answers,
     Hints,
-    /// The workbench.
+    /// A lesson's Details, and a sandbox's panel.
     Details,
     /// The link from an embed to the full lesson page.
     Share,

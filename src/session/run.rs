@@ -9,7 +9,8 @@ use faultline_sim::{
     BranchView, Event, Narration, NodeView, OutlineRow, Scenario, Timeline, WorldView, outline,
 };
 
-use super::{Publisher, Snapshot, ThrottledPane, use_stage_setup};
+use super::engine::Engine;
+use super::{Publisher, Snapshot, use_stage_setup};
 use crate::ui::*;
 
 handle! {
@@ -18,10 +19,12 @@ handle! {
 }
 
 pub struct Subscription {
-    publisher: Publisher,
+    pub(super) publisher: Publisher,
     /// The publisher's latest snapshot, or a throttled copy.
     snapshot: RwSignal<Snapshot>,
     names: Memo<Names>,
+    /// Whether this handle stays with a run that is suspended.
+    is_pinned: bool,
 }
 
 pub fn use_run() -> CurrentRun {
@@ -32,22 +35,45 @@ impl CurrentRun {
     pub(super) fn new(publisher: Publisher) -> CurrentRun {
         let (setup, snapshot) = (use_stage_setup(), publisher.snapshot);
         let names = Memo::new(move |_| Names::new(&setup.staging().casting, &snapshot.read().view.nodes));
-        CurrentRun::from_signals(Subscription { publisher, snapshot, names })
+        CurrentRun::from_signals(Subscription { publisher, snapshot, names, is_pinned: false })
     }
 
-    /// Returns a handle that updates less often under heavy traffic, for use by `pane`.
-    pub fn throttled(self, pane: ThrottledPane) -> CurrentRun {
-        CurrentRun::from_signals(Subscription { snapshot: self.publisher.throttled[pane as usize], ..*self })
+    /// Returns a handle that updates less often under heavy traffic.
+    pub fn throttled(self) -> CurrentRun {
+        CurrentRun::from_signals(Subscription { snapshot: self.publisher.throttled, ..*self })
+    }
+
+    /// Returns a handle that stays with the lesson's run while Details works on a copy.
+    pub fn pinned(self) -> CurrentRun {
+        CurrentRun::from_signals(Subscription { is_pinned: true, ..*self })
+    }
+
+    /// Returns `true` if this handle's run has been [suspended](super::suspend).
+    pub fn is_suspended(self) -> bool {
+        self.is_pinned && self.publisher.suspended.with(Option::is_some)
     }
 
     pub fn snapshot(self) -> Rc<Snapshot> {
-        self.snapshot.read()
+        match &*self.publisher.suspended.read() {
+            Some((_, snapshot)) if self.is_pinned => snapshot.clone(),
+            _ => self.snapshot.read(),
+        }
+    }
+
+    /// Calls `read` with this handle's engine, if it has one. Not generic, because it has so many callers.
+    fn with_engine(self, read: &mut dyn FnMut(&Engine)) {
+        self.snapshot();
+        match &*self.publisher.suspended.read() {
+            Some((engine, _)) if self.is_pinned => read(engine),
+            _ => _ = self.publisher.read(read),
+        }
     }
 
     /// Calls `read` with the timeline. Returns `None` if no run is loaded.
     pub fn with_timeline<T>(self, read: impl FnOnce(&Timeline) -> T) -> Option<T> {
-        self.snapshot.track();
-        self.publisher.read(|engine| read(&engine.timeline))
+        let (mut read, mut result) = (Some(read), None);
+        self.with_engine(&mut |engine| result = read.take().map(|read| read(&engine.timeline)));
+        result
     }
 
     pub fn is_loaded(self) -> bool {
@@ -84,7 +110,7 @@ impl CurrentRun {
         self.snapshot().len
     }
 
-    /// Returns the world at the cursor, which has the lesson's labels unless Details is open.
+    /// Returns the world at the cursor, with the lesson's labels.
     pub fn view(self) -> Arc<WorldView> {
         self.snapshot().view.clone()
     }
@@ -144,10 +170,10 @@ impl CurrentRun {
 
     /// Describes the event at the cursor, in the lesson's words unless Details is open.
     pub fn narration(self) -> Option<Narration> {
-        if self.publisher.is_simplified.get() {
-            self.view().because.clone()
-        } else {
+        if self.publisher.shows_details.get() {
             self.narrate(self.cursor())
+        } else {
+            self.view().because.clone()
         }
     }
 

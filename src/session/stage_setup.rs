@@ -16,19 +16,19 @@ pub struct StageConfig {
     pub chapter: u8,
     /// The available faults. `None` allows all of them.
     pub palette: Option<Vec<Verb>>,
-    /// Whether nodes, messages and links have their full menus even while the workbench is closed.
+    /// Whether nodes, messages and links have their full menus even outside the sandbox.
     pub has_menus: bool,
     /// Whether a tap on a machine inspects it, so that only a long press or a right-click opens its menu.
     pub inspects: bool,
     /// The reason why the run can't be changed at the moment, if it can't.
     pub refusal: Option<&'static str>,
-    /// The labels that replace the protocol's own terms while the workbench is closed.
+    /// The labels that replace the protocol's own terms.
     pub labels: Labels,
     /// Whether time is paused between the learner's moves.
     pub pauses_time: bool,
     /// Whether an attempt that can still be won is waiting for the learner's next move.
     pub awaits_move: bool,
-    /// Whether the space-time diagram is shown even while the workbench is closed.
+    /// Whether the space-time diagram is shown below the stage.
     pub show_diagram: bool,
     /// Whether the operation-ordering exercise replaces the stage.
     pub show_ordering: bool,

@@ -26,16 +26,13 @@ impl ViewMode {
         ViewMode::from_signals(ViewModeState { publisher, is_presenting, arrangement })
     }
 
-    /// Returns `true` if the workbench is open. Otherwise, the stage has the lesson's labels and handles.
+    /// Returns `true` if the sandbox's view is on, as it always is on a sandbox's own page.
     pub fn shows_details(self) -> bool {
-        !self.publisher.is_simplified.get()
+        self.publisher.shows_details.get()
     }
 
     pub fn set_details(self, is_open: bool) {
-        if untrack(|| self.shows_details()) != is_open {
-            self.publisher.is_simplified.set(!is_open);
-            self.publisher.publish();
-        }
+        self.publisher.shows_details.set_if_changed(is_open);
     }
 
     pub fn is_presenting(self) -> bool {
@@ -46,7 +43,7 @@ impl ViewMode {
         self.is_presenting.set(is_presenting);
     }
 
-    /// Returns the arrangement of nodes that overrides the page's own in the workbench, if any.
+    /// Returns the arrangement of nodes that overrides the page's own in the sandbox, if any.
     pub fn arrangement(self) -> Option<Arrangement> {
         self.arrangement.get()
     }

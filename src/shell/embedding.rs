@@ -55,7 +55,7 @@ pub fn Embedding(heading: Heading) -> impl IntoView {
         site: document().base_uri().ok().flatten().unwrap_or_default(),
         slug,
         title: heading.title,
-        diagram_only: is_sandbox,
+        diagram_only: needs_run,
         language: language::active().map(str::to_owned),
         ..Snippet::default()
     };

@@ -5,15 +5,14 @@ use faultline_player::Navigation;
 use leptos::ev::{KeyboardEvent, keydown};
 use wasm_bindgen::JsCast;
 
+use super::{Details, use_details};
 use crate::session::{
-    Controller, CurrentLesson, CurrentRun, Feature, Navigator, Playback, RunEditor, Selection, StageSetup,
-    StepDirection, Target, ViewMode, use_controller, use_current_lesson, use_editor, use_navigator,
-    use_playback, use_restrictions, use_run, use_selection, use_stage_setup, use_view_mode,
+    Controller, CurrentRun, Navigator, Playback, RunEditor, Selection, StageSetup, StepDirection, Target,
+    use_controller, use_editor, use_navigator, use_playback, use_run, use_selection, use_stage_setup,
 };
 use crate::stage::faults::{keep_focus_on_stage, parse_target_id, shortcut_action};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::workbench::{Panes, use_panes};
 
 /// The shortcuts and their untranslated descriptions, for the help dialog.
 pub const SHORTCUTS: [(&[&str], &str); 18] = [
@@ -37,7 +36,7 @@ pub const SHORTCUTS: [(&[&str], &str); 18] = [
     (&["?"], msg!("Show keyboard shortcuts")),
 ];
 
-/// Handles shortcuts for the lifetime of the page. `show_help` opens the help dialog.
+/// Handles shortcuts until the current owner is cleaned up. `show_help` opens the help dialog.
 pub fn listen(show_help: impl Fn() + 'static) {
     let shortcuts = Shortcuts {
         run: use_run(),
@@ -45,12 +44,9 @@ pub fn listen(show_help: impl Fn() + 'static) {
         playback: use_playback(),
         editor: use_editor(),
         selection: use_selection(),
-        mode: use_view_mode(),
         controller: use_controller(),
         setup: use_stage_setup(),
-        lesson: use_current_lesson(),
-        panes: use_panes(),
-        has_details: !use_restrictions().disables(Feature::Details),
+        details: use_details(),
     };
     on_window(keydown, move |event: KeyboardEvent| {
         if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
@@ -133,12 +129,9 @@ struct Shortcuts {
     playback: Playback,
     editor: RunEditor,
     selection: Selection,
-    mode: ViewMode,
     controller: Controller,
     setup: StageSetup,
-    lesson: CurrentLesson,
-    panes: Panes,
-    has_details: bool,
+    details: Details,
 }
 
 impl Shortcuts {
@@ -151,7 +144,7 @@ impl Shortcuts {
         let arrows_available = focus != FocusKind::Navigable;
         match key.as_str() {
             " " if focus == FocusKind::Other => self.playback.toggle(),
-            "Enter" if focus == FocusKind::Other => click_main_button(),
+            "Enter" if focus == FocusKind::Other => click("#go:not([hidden] *)"),
             "ArrowLeft" if arrows_available && event.shift_key() => {
                 _ = self.controller.send(Navigation::Back)
             }
@@ -166,16 +159,14 @@ impl Shortcuts {
                 self.playback.pause();
                 self.navigator.step();
             }
-            "w" | "W" if self.lesson.status().is_some() && self.has_details => {
-                self.mode.set_details(!self.mode.shows_details());
-            }
+            "w" | "W" if self.details.is_available() => self.details.toggle(),
             "Home" if arrows_available => self.navigator.seek_to_start(),
             "End" if arrows_available => self.navigator.seek_to_end(),
             "?" => show_help(),
             "f" | "F" => self.editor.fork(),
             "b" | "B" => {
                 if self.run.branches().len() > 1 {
-                    self.panes.branches_collapsed.set(false);
+                    click(".branch-list > [aria-expanded=false]");
                     request_animation_frame(|| {
                         focus_on(".branches [aria-current]");
                     });
@@ -211,10 +202,12 @@ impl Shortcuts {
     }
 }
 
-/// Clicks the lesson's main button, if there is one.
-fn click_main_button() {
+/// Clicks the first element that matches `selector`, if there is one.
+fn click(selector: &str) {
     let button = document()
-        .get_element_by_id("go")
+        .query_selector(selector)
+        .ok()
+        .flatten()
         .and_then(|element| element.dyn_into::<web_sys::HtmlElement>().ok());
     if let Some(button) = button {
         button.click();

@@ -6,49 +6,13 @@ use faultline_catalog as catalog;
 use faultline_chunk::chunk;
 use faultline_player::Navigation;
 
-use super::Heading;
 use super::sheets::Sheet;
+use super::{Heading, use_details};
 use crate::platform::language::translate_in_context;
 use crate::platform::location::collection;
-use crate::session::{use_controller, use_current_lesson, use_view_mode};
+use crate::session::{Feature, use_controller, use_current_lesson, use_restrictions, use_view_mode};
 use crate::ui::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
 use crate::ui::*;
-
-/// The local storage key for the state of the Details toggle.
-const DETAILS_KEY: &str = "faultline.details";
-
-fn remember_details(is_open: bool) {
-    // Without local storage, the setting lasts only until the page is closed.
-    if let Ok(Some(storage)) = window().local_storage() {
-        let _ = storage.set_item(DETAILS_KEY, if is_open { "open" } else { "closed" });
-    }
-}
-
-/// Renders the button that opens and closes the workbench. `on_toggle` receives the new state.
-pub fn details_button(on_toggle: fn(bool)) -> View {
-    let mode = use_view_mode();
-    let toggle = move |_| {
-        let is_open = !untrack(|| mode.shows_details());
-        mode.set_details(is_open);
-        on_toggle(is_open);
-    };
-    view! {
-        <button
-            type="button" class="btn quiet details" aria-label=tr!("Details") title=tr!("Show or hide the workbench (W)")
-            aria-pressed=move || mode.shows_details().to_string() on:click=toggle
-        >
-            {Icon::Sliders.view()}<span class="word">{tr!("Details")}</span>
-        </button>
-    }
-}
-
-/// Returns `true` if the learner last left Details open.
-pub fn details_were_open() -> bool {
-    let storage = local_storage();
-    storage
-        .and_then(|storage| storage.get_item(DETAILS_KEY).ok().flatten())
-        .is_some_and(|value| value == "open")
-}
 
 #[component]
 pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
@@ -85,17 +49,26 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
                     {bars}
                 </div>
             </div>
-            {details_button(remember_details)}
+            {use_details().button()}
             <More heading sheet/>
         </header>
     }
 }
 
+/// The label, icon and action of an item in the More menu.
+pub type MenuItem = (&'static str, Icon, Callback<()>);
+
 /// The overflow menu and its button.
 #[component]
-fn More(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
+pub fn More(
+    heading: Signal<Heading>,
+    sheet: RwSignal<Option<Sheet>>,
+    /// The page's own items, which come first.
+    #[prop(default = None)]
+    own: Option<Signal<Vec<MenuItem>>>,
+) -> impl IntoView {
     let open = RwSignal::new(false);
-    let menu = move || open.get().then(|| deferred(move || load_menu(heading, sheet, open)));
+    let menu = move || open.get().then(|| deferred(move || load_menu(heading, sheet, own, open)));
     view! {
         <div class="more-menu-anchor">
             <button
@@ -110,13 +83,19 @@ fn More(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoVi
 }
 
 chunk! {
-    extras: fn load_menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal<bool>) -> LazyPane {
-        Rc::new(move || menu(heading, sheet, open))
+    extras: fn load_menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, own: Option<Signal<Vec<MenuItem>>>, open: RwSignal<bool>) -> LazyPane {
+        Rc::new(move || menu(heading, sheet, own, open))
     }
 }
 
-fn menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal<bool>) -> View {
-    let (mode, theme) = (use_view_mode(), use_theme());
+fn menu(
+    heading: Signal<Heading>,
+    sheet: RwSignal<Option<Sheet>>,
+    own: Option<Signal<Vec<MenuItem>>>,
+    open: RwSignal<bool>,
+) -> View {
+    let (mode, theme, details) = (use_view_mode(), use_theme(), use_details());
+    let can_share = !use_restrictions().disables(Feature::Share);
     let close = move |restore_focus: bool| {
         open.set(false);
         if restore_focus {
@@ -134,6 +113,17 @@ fn menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal
             </button>
         }
     };
+    let own = own.into_iter().flat_map(|own| own.get_untracked()).map(|(label, icon, action)| {
+        let choose = move |()| {
+            close(true);
+            action.run(());
+        };
+        item(label, icon, Callback::new(choose))
+    });
+    let present = move |()| {
+        details.close();
+        mode.set_presenting(true);
+    };
     let sandbox_link = move || {
         let slug = heading.with_untracked(|heading| heading.sandbox.clone());
         slug.filter(|slug| catalog::find(slug).is_ok()).map(|slug| {
@@ -146,11 +136,12 @@ fn menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal
     };
     view! {
         <MenuBox label=tr!("More") style=Signal::stored(String::new()) dialog=Signal::stored(false) close=close>
-            {item(tr!("Share"), Icon::Share, Callback::new(move |()| show(Sheet::Share)))}
-            {heading.with_untracked(|heading| heading.embed.is_some())
+            {own.collect_view()}
+            {can_share.then(|| item(tr!("Share"), Icon::Share, Callback::new(move |()| show(Sheet::Share))))}
+            {heading.with_untracked(|heading| can_share && heading.embed.is_some())
                 .then(|| item(tr!("Embed"), Icon::Embed, Callback::new(move |()| show(Sheet::Embed))))}
             {sandbox_link()}
-            {item(tr!("Present"), Icon::Present, Callback::new(move |()| mode.set_presenting(true)))}
+            {item(tr!("Present"), Icon::Present, Callback::new(present))}
             {item(tr!("Theme"), untrack(|| theme.icon()), Callback::new(move |()| theme.cycle()))}
             {item(translate_in_context(msg!("keyboard|Keys")), Icon::Help, Callback::new(move |()| show(Sheet::Keys)))}
         </MenuBox>

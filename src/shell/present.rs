@@ -19,7 +19,7 @@ use wasm_bindgen_futures::JsFuture;
 
 pub use self::fit::fit_text;
 pub use self::qr::{QrCode, audience_link};
-use crate::session::{CurrentLesson, StepDirection, use_current_lesson, use_view_mode};
+use crate::session::{CurrentLesson, StepDirection, use_current_lesson};
 use crate::shell::keys;
 use crate::ui::widgets::{Icon, LazyPane, Theme, lazy, use_theme};
 use crate::ui::*;
@@ -28,19 +28,23 @@ use crate::ui::*;
 const FULL_SCREEN_ICON: &str =
     "M2 2h4.5v1.5h-3v3H2zM9.5 2H14v4.5h-1.5v-3h-3zM2 9.5h1.5v3h3V14H2zM12.5 9.5H14V14H9.5v-1.5h3z";
 
-chunk! { present: fn load_bar(title: Signal<String>) -> LazyPane { Rc::new(move || view! { <Bar title/> }) } }
+chunk! {
+    present: fn load_bar(title: Signal<String>, controls: Option<LazyPane>) -> LazyPane {
+        Rc::new(move || view! { <Bar title controls=controls.clone()/> })
+    }
+}
 
-/// Renders the bar, and keeps the page set up for a projector for as long as it's mounted.
-pub fn bar(title: Signal<String>) -> View {
-    lazy(tr!("The header"), move || load_bar(title))
+/// Renders the bar, and keeps the page set up for a projector for as long as it's mounted. A sandbox has `controls` in
+/// place of a lesson's progress.
+pub fn bar(title: Signal<String>, controls: Option<LazyPane>) -> View {
+    lazy(tr!("The header"), move || load_bar(title, controls.clone()))
 }
 
 #[component]
-fn Bar(title: Signal<String>) -> impl IntoView {
-    let (mode, current_lesson) = (use_view_mode(), use_current_lesson());
+fn Bar(title: Signal<String>, controls: Option<LazyPane>) -> impl IntoView {
+    let current_lesson = use_current_lesson();
     let is_framed = window().parent().ok().flatten().is_some_and(|parent| parent != window());
     let shows_code = RwSignal::new(false);
-    mode.set_details(false);
     use_light_theme();
     magnify();
     listen(shows_code, is_framed);
@@ -80,7 +84,7 @@ fn Bar(title: Signal<String>) -> impl IntoView {
     view! {
         <header class="top present-bar" class:narrow=is_step>
             <p class="top-title"><b>{move || title.get()}</b></p>
-            {progress}
+            {controls.map_or_else(|| progress.into_view(), |render| untrack(&*render))}
             <button
                 type="button" class="btn quiet qr-button" aria-label=tr!("QR code") title=tr!("Enlarge the QR code (Q)")
                 aria-expanded=move || shows_code.get().to_string() on:click=move |_| shows_code.update(|it| *it = !*it)
@@ -115,7 +119,7 @@ fn listen(shows_code: RwSignal<bool>, is_framed: bool) {
             "F5" if !is_framed => enter_full_screen(),
             "f" | "F" if !is_framed => toggle_full_screen(),
             "Escape" if !is_framed && document().fullscreen_element().is_none() => stop(current_lesson),
-            // The workbench doesn't fit.
+            // Slides have no Details.
             "w" | "W" => {}
             // A page that was opened from a link can go full screen only in response to a key.
             "PageDown" if wants_full_screen.try_update_value(std::mem::take) == Some(true) => {

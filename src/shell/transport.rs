@@ -5,7 +5,6 @@ use faultline_sim::{InFlightMessage, NodeView};
 
 use crate::session::{
     CurrentRun, use_controller, use_current_lesson, use_navigator, use_playback, use_run, use_stage_setup,
-    use_view_mode,
 };
 use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
@@ -22,7 +21,7 @@ pub fn CompactTransport(
     always: bool,
 ) -> impl IntoView {
     let (run, navigator, playback) = (use_run(), use_navigator(), use_playback());
-    let (mode, controller, setup) = (use_view_mode(), use_controller(), use_stage_setup());
+    let (controller, setup) = (use_controller(), use_stage_setup());
     let (current_lesson, layout) = (use_current_lesson(), use_page_layout());
     // Once shown, the controls stay for the rest of the step, even if its run is rewound or replaced.
     let shown = Memo::new(move |previous: Option<&(_, bool)>| {
@@ -60,7 +59,7 @@ pub fn CompactTransport(
         let before = visible_state(run);
         for _ in 0..MAX_SKIPPED_EVENTS {
             let moved = if backward { navigator.step_back() } else { navigator.step() };
-            if !moved || mode.shows_details() || visible_state(run) != before {
+            if !moved || visible_state(run) != before {
                 break;
             }
         }

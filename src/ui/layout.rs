@@ -19,7 +19,7 @@ handle! {
 }
 
 pub struct PageLayoutState {
-    /// Whether the page is a whole lesson in an embed, which is compact at any size.
+    /// Whether the page is a whole lesson or sandbox in an embed, which is compact at any size.
     pub is_embedded_lesson: RwSignal<bool>,
     /// Whether the page shows slides, which fit their text to the window by themselves.
     pub has_slides: RwSignal<bool>,

@@ -1,7 +1,6 @@
 //! Type-erased views and how they are rendered to the DOM.
 
 use leptos::prelude::{Mountable, Render, RenderEffect};
-use leptos::tachys::reactive_graph::RenderEffectState;
 use web_sys::{Element, Node};
 
 use super::tag::TagState;
@@ -37,7 +36,36 @@ impl View {
             }
             None => render.call(()).build(),
         };
-        View::live(|| RenderEffectState::from(RenderEffect::new(rerender)))
+        View::live(|| ReactiveState(RenderEffect::new(rerender)))
+    }
+}
+
+/// The state of a reactive view.
+struct ReactiveState<S: 'static>(RenderEffect<S>);
+
+impl<S> Drop for ReactiveState<S> {
+    /// Stops the nested views at once. Leptos would keep them until this effect's task ends, and one that was already
+    /// due would then read signals that have been disposed of.
+    fn drop(&mut self) {
+        self.0.take_value();
+    }
+}
+
+impl<S: Mountable> Mountable for ReactiveState<S> {
+    fn unmount(&mut self) {
+        self.0.unmount();
+    }
+
+    fn mount(&mut self, parent: &Element, marker: Option<&Node>) {
+        self.0.mount(parent, marker);
+    }
+
+    fn insert_before_this(&self, child: &mut dyn Mountable) -> bool {
+        self.0.insert_before_this(child)
+    }
+
+    fn elements(&self) -> Vec<Element> {
+        self.0.elements()
     }
 }
 

@@ -7,6 +7,7 @@ mod focus;
 mod icons;
 mod lazy;
 mod menu;
+mod popover;
 mod site_header;
 mod tabs;
 mod theme;
@@ -19,6 +20,7 @@ pub use focus::{
 pub use icons::Icon;
 pub use lazy::{LazyPane, PaneFuture, deferred, lazy, lazy_from, spawn_eager, when_fetched};
 pub use menu::MenuBox;
+pub use popover::popover;
 pub use site_header::SiteHeader;
 pub use tabs::{Tabs, id as tab_id};
 pub use theme::{Theme, ThemeButton, ThemeState, apply as apply_theme, use_theme};

@@ -1,14 +1,14 @@
 //! The parts of the workbench that are open.
 
+use crate::session::{Target, use_selection, use_view_mode};
 use crate::ui::*;
 
 /// The open tabs and panes. They outlive the workbench, so it reopens as it was left.
 #[derive(Clone, Copy)]
 pub struct Panes {
-    /// The pane that a small screen shows.
-    pub visible: RwSignal<Pane>,
-    pub lower_tab: RwSignal<LowerTab>,
-    pub branches_collapsed: RwSignal<bool>,
+    /// Whether the side panel is showing.
+    pub is_open: RwSignal<bool>,
+    view: RwSignal<PanelView>,
 }
 
 pub fn use_panes() -> Panes {
@@ -17,58 +17,47 @@ pub fn use_panes() -> Panes {
 
 impl Panes {
     pub fn provide() {
-        provide_context(Panes {
-            visible: RwSignal::new(Pane::Stage),
-            lower_tab: RwSignal::new(LowerTab::Spacetime),
-            branches_collapsed: RwSignal::new(false),
+        let panes = Panes { is_open: RwSignal::new(true), view: RwSignal::new(PanelView::Figure(0)) };
+        provide_context(panes);
+        let (selection, mode) = (use_selection(), use_view_mode());
+        effect(move |_| {
+            let is_on_stage = selection.selected().as_ref().and_then(Target::on_stage).is_some();
+            if is_on_stage && untrack(|| mode.shows_details()) {
+                panes.open(PanelView::State);
+            }
         });
     }
+
+    /// Returns the view that was opened last. A panel that doesn't have it shows its first.
+    pub fn view(self) -> PanelView {
+        self.view.get()
+    }
+
+    /// Shows the side panel with `view`.
+    pub fn open(self, view: PanelView) {
+        self.view.set_if_changed(view);
+        self.is_open.set_if_changed(true);
+    }
 }
 
-/// A tab of the lower pane.
+/// A view of the side panel. Related views share a tab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LowerTab {
+pub enum PanelView {
+    /// One of the protocol's figures, by index.
+    Figure(usize),
+    Charts,
     /// The space-time diagram.
-    Spacetime,
+    Sequence,
+    Events,
+    /// The causes and effects of a log's current event.
+    Causes,
     /// Two branches side by side.
     Compare,
-}
-
-impl LowerTab {
-    /// All tabs, in display order.
-    pub const ALL: [LowerTab; 2] = [LowerTab::Spacetime, LowerTab::Compare];
-
-    /// Returns the tab's untranslated label.
-    pub fn name(self) -> &'static str {
-        match self {
-            LowerTab::Spacetime => msg!("Space-time"),
-            LowerTab::Compare => msg!("Compare"),
-        }
-    }
-}
-
-/// A pane. Small screens show one at a time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Pane {
-    /// The lesson, or the sandbox's knobs.
-    Lesson,
-    Stage,
-    /// The space-time diagram.
-    Diagram,
-    Inspector,
-}
-
-impl Pane {
-    /// All panes, in tab order.
-    pub const ALL: [Pane; 4] = [Pane::Lesson, Pane::Stage, Pane::Diagram, Pane::Inspector];
-
-    /// Returns the name used in the style sheet.
-    pub fn css_name(self) -> &'static str {
-        match self {
-            Pane::Lesson => "lesson",
-            Pane::Stage => "stage",
-            Pane::Diagram => "diagram",
-            Pane::Inspector => "inspector",
-        }
-    }
+    State,
+    Rules,
+    /// The verdict on each property.
+    Checks,
+    /// The model checker.
+    Search,
+    Settings,
 }

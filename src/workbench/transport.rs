@@ -3,15 +3,16 @@
 mod tree;
 
 use faultline_model::{SortedSet, Time, format};
-use faultline_sim::Timeline;
+use faultline_sim::{Action, Timeline};
 
-use self::tree::BranchTree;
+use self::tree::BranchList;
 pub use self::tree::fork_origin;
 use crate::platform::page_url::Controls;
-use crate::session::{Navigator, Speed, use_editor, use_navigator, use_playback, use_run, use_view_mode};
+use crate::session::{
+    Navigator, Speed, use_navigator, use_playback, use_run, use_stage_setup, use_view_mode,
+};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
-use crate::workbench::use_panes;
 
 /// The playback controls. Embeds can request a subset with `controls`.
 #[component]
@@ -19,28 +20,29 @@ pub fn Transport(#[prop(default = Controls::Full)] controls: Controls) -> impl I
     let full = controls == Controls::Full;
     view! {
         <div class="trans" role="group" aria-label=tr!("Transport")>
-            {full.then(|| view! { <Button icon=Icon::Start label=tr!("To the start") action=Navigator::seek_to_start/> })}
-            {full.then(|| view! { <Button icon=Icon::Back label=tr!("One event back") action=|it| _ = it.step_back()/> })}
             <PlayButton/>
-            {full.then(|| view! { <Button icon=Icon::Forward label=tr!("One event forward") action=|it| _ = it.step()/> })}
-            {full.then(|| view! { <Button icon=Icon::End label=tr!("To the end") action=Navigator::seek_to_end/> })}
-            {full.then(|| view! { <Rail/> })}
+            {full.then(|| view! {
+                <Button icon=Icon::Start label=tr!("To the start") action=Navigator::seek_to_start/>
+                <Button icon=Icon::Back label=tr!("One event back") action=|it| _ = it.step_back()/>
+                <Button icon=Icon::Forward label=tr!("One event forward") action=|it| _ = it.step()/>
+                <Button icon=Icon::End label=tr!("To the end") action=Navigator::seek_to_end/>
+                <Rail/>
+            })}
             <Position/>
-            {full.then(|| view! { <SpeedMenu/> })}
-            {full.then(|| view! { <ForkButton/> })}
+            {full.then(|| view! { <SpeedMenu/> <BranchList/> })}
         </div>
-        {full.then(|| view! { <BranchTree/> })}
     }
 }
 
 #[component]
 fn Button(icon: Icon, label: &'static str, action: fn(Navigator)) -> impl IntoView {
-    let navigator = use_navigator();
-    view! {
-        <button class="btn square" aria-label=label title=label on:click=move |_| action(navigator)>
-            {icon.view()}
-        </button>
-    }
+    let (navigator, playback) = (use_navigator(), use_playback());
+    let press = move |_| {
+        playback.pause();
+        action(navigator);
+    };
+    let is_jump = matches!(icon, Icon::Start | Icon::End);
+    view! { <button class="btn square quiet" class:jump=is_jump aria-label=label title=label on:click=press>{icon.view()}</button> }
 }
 
 #[component]
@@ -52,18 +54,19 @@ fn PlayButton() -> impl IntoView {
     view! {
         <button class="btn p play" on:click=move |_| playback.toggle()>
             {move || if playback.is_playing() { Icon::Pause.view() } else { Icon::Play.view() }}
-            {label}
+            <span class="word">{label}</span>
         </button>
     }
 }
 
-/// The timeline slider, with a mark for each intervention and fork.
+/// The timeline slider, with a mark for each fault and fork.
 #[component]
 pub fn Rail() -> impl IntoView {
-    let (run, playback, mode) = (use_run(), use_playback(), use_view_mode());
+    let (run, playback, mode, setup) = (use_run(), use_playback(), use_view_mode(), use_stage_setup());
     let marks = Memo::new(move |_| {
-        run.events_revision();
-        untrack(|| run.with_timeline(intervention_events)).unwrap_or_default()
+        // A fault that is still to come could give away the answer to an open question.
+        let last = if setup.config().refusal.is_some() { run.cursor() } else { run.len() };
+        run.with_timeline(|timeline| fault_events(timeline, last)).unwrap_or_default()
     });
     // The events at which this branch forked from another, or another forked from it.
     let forks = Memo::new(move |_| {
@@ -116,24 +119,26 @@ pub fn Rail() -> impl IntoView {
     }
 }
 
-/// Returns the event numbers of this branch's interventions, except for forgotten ones.
-fn intervention_events(timeline: &Timeline) -> Vec<u32> {
-    let remembered = timeline.interventions().iter().filter(|it| it.after >= timeline.start());
-    remembered.map(|it| it.after + 1).collect()
+/// Returns the event numbers of this branch's faults up to `last`, except for forgotten ones.
+fn fault_events(timeline: &Timeline, last: u32) -> Vec<u32> {
+    let is_routine = |action: &Action| {
+        matches!(action, Action::Invoke(..) | Action::Deliver(_) | Action::Sync(_) | Action::ProcessNext(_))
+    };
+    let remembered =
+        timeline.interventions().iter().filter(|it| (timeline.start()..last).contains(&it.after));
+    remembered.filter(|it| !is_routine(&it.action)).map(|it| it.after + 1).collect()
 }
 
-/// The current event number and time.
+/// The displayed time and, for a moment, the idle time that playback has skipped.
 #[component]
 fn Position() -> impl IntoView {
-    let (run, playback) = (use_run(), use_playback());
-    view! {
-        <span class="place">
-            <span class="position-event">
-                {move || tr!("event {event} / {total}", event = run.cursor(), total = run.len()) + " · "}
-            </span>
-            <span class="time-now">{move || format::timestamp(Time(playback.time_us() as u64))}</span>
-        </span>
-    }
+    let playback = use_playback();
+    let skipped = move || {
+        let label = playback.time_skip_label()?;
+        // A nested view is never reused, so each label fades anew.
+        Some(move || view! { <span class="time-skipped">{label.clone()}</span> })
+    };
+    view! { <span class="time-now">{move || format::timestamp(Time(playback.time_us() as u64))}</span> {skipped} }
 }
 
 #[component]
@@ -162,31 +167,5 @@ fn SpeedMenu() -> impl IntoView {
                 <option value=speed.to_param() selected=speed == playback.speed()>{speed.label()}</option>
             }).collect_view()}
         </select>
-    }
-}
-
-/// The fork button, followed by a toggle for the branch tree if there are several branches.
-#[component]
-fn ForkButton() -> impl IntoView {
-    let (run, editor, panes) = (use_run(), use_editor(), use_panes());
-    let count = Memo::new(move |_| {
-        run.events_revision();
-        untrack(|| run.branches().len())
-    });
-    view! {
-        <button class="btn square fork-here" aria-label=tr!("Fork here") title=tr!("Fork here (F)") on:click=move |_| editor.fork()>
-            {Icon::Fork.view()}
-        </button>
-        {move || (count.get() > 1).then(|| view! {
-            <button
-                class="btn fold-tree"
-                aria-expanded=move || (!panes.branches_collapsed.get()).to_string()
-                aria-label=move || trn!("{n} branch", "{n} branches", count.get())
-                title=tr!("Show or hide the branch tree")
-                on:click=move |_| panes.branches_collapsed.update(|collapsed| *collapsed = !*collapsed)
-            >
-                {count.get()}<span class="word">" "{tr!("branches")}</span>
-            </button>
-        })}
     }
 }

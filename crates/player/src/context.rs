@@ -19,7 +19,7 @@ pub(crate) struct Context {
     pub runner: LessonRunner,
     /// The runner's lesson, or a copy in which a quiz question's run or a repaired task replaces the current step.
     pub lesson: Arc<Lesson>,
-    /// The seed from the URL and the knobs that the learner has set.
+    /// The seed from the URL.
     pub overrides: Settings,
     /// The run on the stage. There is none before the first is loaded, or on the final screen.
     pub run: Option<Playback>,
@@ -75,9 +75,9 @@ impl Context {
         }
     }
 
-    /// Returns `true` if an attempt can earn the step's goals. With other knobs, a goal would mean something else.
+    /// Returns `true` if an attempt can earn the step's goals.
     pub fn counts_goals(&self) -> bool {
-        self.runner.phase() >= Phase::Solve && self.overrides.set.is_empty()
+        self.runner.phase() >= Phase::Solve
     }
 
     pub fn show(&mut self, feedback: Feedback) {

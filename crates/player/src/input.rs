@@ -1,7 +1,7 @@
 //! The driver's reports to the player, grouped by the part that handles them.
 
+use faultline_course::Verdict;
 use faultline_course::moves::OpenMove;
-use faultline_course::{Setting, Verdict};
 use faultline_model::NodeId;
 use faultline_scene::Target;
 
@@ -48,8 +48,6 @@ pub enum Navigation {
     Back,
     /// Opens the step with this index.
     GoTo(usize),
-    /// Restarts the step's run with these knobs. Goals count only when there are none.
-    SetKnobs(Vec<Setting>),
     /// Starts a [demonstration](crate::demonstration) of the step.
     Demonstrate,
 }

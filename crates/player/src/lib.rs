@@ -16,6 +16,7 @@
 
 pub mod activity;
 pub mod attack;
+pub mod caption;
 mod command;
 mod context;
 pub mod deck;

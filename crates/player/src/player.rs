@@ -68,11 +68,6 @@ impl Player {
         &self.cx.lesson
     }
 
-    /// Returns the learner's overrides of the step's settings.
-    pub fn overrides(&self) -> &Settings {
-        &self.cx.overrides
-    }
-
     /// Returns the run on the stage.
     pub fn run(&self) -> Option<&Playback> {
         self.cx.run.as_ref()
@@ -272,10 +267,6 @@ impl Player {
                 self.adopt(*screen, timeline);
                 return Ok(());
             }
-            Navigation::SetKnobs(knobs) => {
-                self.cx.overrides.set.clone_from(knobs);
-                return self.cx.load_main();
-            }
             Navigation::Next => _ = self.cx.runner.advance(),
             Navigation::Back => _ = self.cx.runner.back(),
             Navigation::GoTo(step) => self.cx.runner.go_to(*step),
@@ -284,7 +275,6 @@ impl Player {
         if screen == previous {
             return Ok(());
         }
-        self.cx.overrides.set.clear();
         self.cx.commands.extend([Command::Pause, Command::Show(Feedback::Screen(screen))]);
         if screen == Screen::End {
             self.start_visit();
@@ -320,12 +310,8 @@ impl Player {
     }
 
     fn adopt(&mut self, screen: Option<Screen>, timeline: &Timeline) {
-        let previous = self.cx.runner.screen();
         if !screen.is_some_and(|screen| self.cx.runner.open_screen(screen)) {
             self.cx.runner.open_step_of(timeline.scenario());
-        }
-        if self.cx.runner.screen() != previous {
-            self.cx.overrides.set.clear();
         }
         self.start_visit();
         if let Activity::Playground(playground) = &mut self.activity

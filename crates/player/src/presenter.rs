@@ -284,7 +284,6 @@ impl Presenter {
     fn open(&mut self, slide: Slide, player: &mut Player) -> Result {
         self.state = SlideState::new(slide);
         player.cx.runner = LessonRunner::new(player.cx.lesson.clone(), LessonProgress::default());
-        player.cx.overrides.set.clear();
         player.cx.commands.push(Command::Pause);
         if let Slide::Step(step) = slide {
             player.cx.runner.go_to(step);

@@ -151,10 +151,9 @@ pub(crate) fn conclude(cx: &mut Context) {
     cx.show(Feedback::Verdict(Question { cx }.verdict(None)));
 }
 
-/// Discards the learner's knobs before an answer, and says so if that or a linked run changes what they see.
+/// Tells the learner if their answer is about to replace a linked run.
 pub(crate) fn return_to_own_run(cx: &mut Context) {
-    if cx.run_id() == Some(RunId::Linked { is_changed: true }) || !cx.overrides.set.is_empty() {
-        cx.overrides.set.clear();
+    if cx.run_id() == Some(RunId::Linked { is_changed: true }) {
         cx.show(Feedback::Notice(tr!(
             "The question is about the lesson’s own run, so that’s the one you see now."
         )));

@@ -14,10 +14,9 @@ use crate::lesson::{CustomLessonPane, LessonSource};
 use crate::platform::page_url::PageUrl;
 use crate::platform::progress::ProgressStore;
 use crate::platform::worker::{LessonPurpose, LessonResponse};
-use crate::session::{use_current_lesson, use_run, use_view_mode};
+use crate::session::{use_current_lesson, use_run};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
-use crate::workbench::Pane;
 
 /// Renders the custom lesson page.
 #[component]
@@ -25,8 +24,7 @@ pub fn CustomLesson(url: PageUrl) -> impl IntoView {
     // Store progress separately, in case the lesson reuses a slug from the course.
     ProgressStore::provide_separate(url.lesson.as_deref());
     shell::start_session(&url);
-    let (run, mode, current_lesson) = (use_run(), use_view_mode(), use_current_lesson());
-    mode.set_details(shell::details_were_open());
+    let (run, current_lesson) = (use_run(), use_current_lesson());
     api::install();
     let lesson = LessonSource::new(None);
     let errors = RwSignal::new(vec![]);
@@ -49,7 +47,6 @@ pub fn CustomLesson(url: PageUrl) -> impl IntoView {
             .metadata()
             .map(|metadata| metadata.slug.to_owned())
             .filter(|slug| catalog::find(slug).is_ok()),
-        left_tab_label: tr!("Lesson"),
     });
     let step = url.step;
     move || {
@@ -63,7 +60,7 @@ pub fn CustomLesson(url: PageUrl) -> impl IntoView {
                 {source_url.clone().map(render_attribution)}
             }
         });
-        view! { <Player heading first=Pane::Lesson left/> }
+        view! { <Player heading left/> }
     }
 }
 

@@ -4,6 +4,7 @@ use faultline_player::Navigation;
 use faultline_player::runner::Screen;
 
 use crate::session::{Feature, use_controller, use_current_lesson, use_restrictions};
+use crate::shell::use_details;
 use crate::ui::widgets::Icon;
 use crate::ui::*;
 
@@ -22,6 +23,7 @@ pub fn view(title: String, path: String, has_steps: bool) -> Option<View> {
             <footer class="embed-foot" class:has-steps=has_steps>
                 {has_steps.then(step_counter)}
                 <span class="embed-title">{title}</span>
+                {has_steps.then(|| use_details().button())}
                 {link}
             </footer>
         }

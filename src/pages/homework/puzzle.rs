@@ -10,11 +10,10 @@ use super::{assignment_url, navigate, storage};
 use crate::api;
 use crate::lesson::{self, AssignedPane};
 use crate::platform::page_url::PageUrl;
-use crate::session::{Feature, StartupOptions, use_current_lesson, use_startup, use_view_mode};
+use crate::session::{Feature, StartupOptions, use_current_lesson, use_startup};
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::{Icon, LazyPane, ThemeButton, lazy_from};
 use crate::ui::*;
-use crate::workbench::Pane;
 
 /// The state shared by the components of the page.
 struct Assigned {
@@ -28,13 +27,13 @@ struct Assigned {
 pub fn view(mut url: PageUrl, assignment: Assignment, item: Item, student: StudentId) -> View {
     // A seed or a run from the URL would replace the student's variant.
     url.startup = StartupOptions::default();
+    url.restrictions.hidden.push(Feature::Share);
     if !assignment.allows_hints() {
-        // The workbench has a model checker, which would give the answer away.
+        // Details has a model checker, which would give the answer away.
         url.restrictions.hidden.extend([Feature::Hints, Feature::Details]);
     }
     shell::start_session(&url);
-    let (startup, mode) = (use_startup(), use_view_mode());
-    mode.set_details(false);
+    let startup = use_startup();
     api::install();
     lazy_from(tr!("The puzzle"), move || {
         let (assignment, item, student) = (assignment.clone(), item.clone(), student.clone());
@@ -53,12 +52,8 @@ pub fn view(mut url: PageUrl, assignment: Assignment, item: Item, student: Stude
 }
 
 fn player(assigned: Rc<Assigned>) -> View {
-    let heading = Signal::stored(Heading {
-        title: assigned.puzzle.title.clone(),
-        embed: None,
-        sandbox: None,
-        left_tab_label: tr!("Lesson"),
-    });
+    let heading =
+        Signal::stored(Heading { title: assigned.puzzle.title.clone(), embed: None, sandbox: None });
     let saved = storage::answer(&assigned.student, &assigned.item, assigned.assignment.hints());
     // The moves of another translation can't be checked here, but the assignment's page does that.
     let was_saved =
@@ -69,7 +64,7 @@ fn player(assigned: Rc<Assigned>) -> View {
     let has_badge = Memo::new(move |_| was_saved || is_saved.get() && is_met());
     let problem = RwSignal::new(None::<String>);
     let shared = assigned.clone();
-    let header = Some(Callback::new(move |_| header(&shared, has_badge)));
+    let header = Some(Callback::new(move |()| header(&shared, has_badge)));
     let left: LazyPane = Rc::new(move || {
         let (solved, back) = (assigned.clone(), assignment_url("", &assigned.assignment));
         let on_solved = move |moves| match solved.save(moves) {
@@ -80,7 +75,7 @@ fn player(assigned: Rc<Assigned>) -> View {
         let lesson = student_puzzle(&assigned.puzzle, &assigned.student, assigned.assignment.hints());
         view! { <AssignedPane lesson on_solved on_leave=move || navigate(&back) notice/> }
     });
-    view! { <Player heading first=Pane::Lesson header left/> }
+    view! { <Player heading header left/> }
 }
 
 impl Assigned {
@@ -129,7 +124,7 @@ fn header(assigned: &Assigned, has_badge: Memo<bool>) -> View {
             <p role="status">
                 {move || has_badge.get().then(|| view! { <span class="homework-badge solved">{tr!("Saved")}</span> })}
             </p>
-            {assigned.assignment.allows_hints().then(|| shell::details_button(|_| ()))}
+            {shell::use_details().button()}
             <ThemeButton/>
         </header>
     }

@@ -11,11 +11,10 @@ use crate::api;
 use crate::lesson::{self, ReviewPane};
 use crate::platform::page_url::PageUrl;
 use crate::platform::worker::{PuzzleWorker, fetch_puzzle};
-use crate::session::{Feature, StartupOptions, use_playback, use_run, use_startup, use_view_mode};
+use crate::session::{Feature, StartupOptions, use_playback, use_run, use_startup};
 use crate::shell::{self, Heading, Player};
 use crate::ui::widgets::{LazyPane, ThemeButton, lazy_from};
 use crate::ui::*;
-use crate::workbench::Pane;
 
 /// An answer that has been replayed against its student's variant.
 struct Replayed {
@@ -29,11 +28,11 @@ struct Replayed {
 
 pub fn view(mut url: PageUrl, review: Review) -> View {
     url.startup = StartupOptions::default();
+    url.restrictions.hidden.push(Feature::Share);
     // A tap on the stage would otherwise change the run that the mark describes.
     url.restrictions.locked.push(Feature::Faults);
     shell::start_session(&url);
-    let (startup, mode) = (use_startup(), use_view_mode());
-    mode.set_details(false);
+    let startup = use_startup();
     api::install();
     // The browser doesn't load another student's link by itself, because only the fragment differs.
     on_window(leptos::ev::hashchange, |_| _ = window().location().reload());
@@ -63,19 +62,15 @@ pub fn view(mut url: PageUrl, review: Review) -> View {
 }
 
 fn player(replayed: Rc<Replayed>) -> View {
-    let heading = Signal::stored(Heading {
-        title: replayed.variant.title.clone(),
-        embed: None,
-        sandbox: None,
-        left_tab_label: tr!("Lesson"),
-    });
+    let heading =
+        Signal::stored(Heading { title: replayed.variant.title.clone(), embed: None, sandbox: None });
     let shared = replayed.clone();
-    let header = Some(Callback::new(move |_| header(&shared)));
+    let header = Some(Callback::new(move |()| header(&shared)));
     let left: LazyPane = Rc::new(move || {
         let (lesson, result) = (replayed.variant.clone(), result(&replayed));
         view! { <ReviewPane lesson moves=replayed.script.clone() result/> }
     });
-    view! { <Player heading first=Pane::Lesson header left/> }
+    view! { <Player heading header left/> }
 }
 
 fn header(Replayed { student, variant, mark, .. }: &Replayed) -> View {
@@ -87,7 +82,7 @@ fn header(Replayed { student, variant, mark, .. }: &Replayed) -> View {
             <p role="status">
                 <span class=format!("homework-badge {}", outcome_class(mark.outcome))>{outcome_label(mark.outcome)}</span>
             </p>
-            {shell::details_button(|_| ())}
+            {shell::use_details().button()}
             <ThemeButton/>
         </header>
     }

@@ -21,8 +21,8 @@ const ANNOUNCE_INTERVAL_MS: f64 = 1_500.0;
 /// The minimum interval during guided playback, whose narration is shorter.
 const GUIDED_ANNOUNCE_INTERVAL_MS: f64 = 900.0;
 
-/// The speed factor for guided playback while the learner hovers over a tappable message.
-const HOVER_SPEED_FACTOR: f64 = 0.2;
+/// The speed factor while the learner aims at a message, by hovering over it or with the Drop tool.
+const AIMING_SPEED_FACTOR: f64 = 0.2;
 /// Limits the hover slowdown, since the pointer may be there by accident.
 const MAX_HOVER_MS: f64 = 2_500.0;
 
@@ -36,6 +36,8 @@ pub fn start_clock() {
         let clock = RefCell::new(Clock { time_us: untrack(|| playback.time_us()), ..Clock::default() });
         every_frame(move |delta_ms| {
             let (mut clock, delta_ms) = (clock.borrow_mut(), delta_ms.clamp(0.0, MAX_FRAME_MS));
+            let delta_ms =
+                if playback.is_slowed.get_value() { delta_ms * AIMING_SPEED_FACTOR } else { delta_ms };
             match playback.speed() {
                 _ if !playback.is_playing() => {}
                 Speed::Guided => clock.tick_guided(playback, delta_ms, hovered_message(selection, setup)),
@@ -106,12 +108,12 @@ impl Clock {
             _ => (id, 0.0),
         });
         let is_hovering = self.hover.is_some_and(|(_, ms)| ms < MAX_HOVER_MS);
-        let delta_ms = if is_hovering { delta_ms * HOVER_SPEED_FACTOR } else { delta_ms };
-        let (old_narration, old_announcement) = (playback.run.narration(), last_announcement());
+        let delta_ms = if is_hovering { delta_ms * AIMING_SPEED_FACTOR } else { delta_ms };
+        let (old_narration, old_announcement) = (playback.run.view().because.clone(), last_announcement());
         if playback.controller.send(Input::Tick(delta_ms)).is_none() {
             playback.pause();
         }
-        let narration = playback.run.narration();
+        let narration = playback.run.view().because.clone();
         if self.since_announcement_ms >= GUIDED_ANNOUNCE_INTERVAL_MS && narration != old_narration {
             self.since_announcement_ms = 0.0;
             let Some(sentence) = narration.map(|narration| narration.text) else { return };

@@ -48,8 +48,8 @@ impl Speed {
     pub fn label(self) -> String {
         match self {
             Speed::Scaled(factor) => format!("×{factor}"),
-            Speed::ByEvent => tr!("by event").to_owned(),
-            Speed::Guided => tr!("guided").to_owned(),
+            Speed::ByEvent => tr!("By event").to_owned(),
+            Speed::Guided => tr!("Normal").to_owned(),
         }
     }
 

@@ -1,12 +1,12 @@
-//! The branch tree below the timeline, which shows each branch's name, fork point and length.
+//! The branch tree beside the timeline, which shows each branch's name, fork point and length.
 
 use faultline_sim::BranchView;
 use leptos::ev;
 
-use crate::session::{use_editor, use_run, use_selection};
-use crate::ui::widgets::{Icon, focus_on};
+use crate::session::{Feature, use_editor, use_restrictions, use_run, use_selection, use_view_mode};
+use crate::ui::widgets::{Icon, focus_on, popover};
 use crate::ui::*;
-use crate::workbench::{LowerTab, use_panes};
+use crate::workbench::{PanelView, use_panes};
 
 /// Returns the branch that branch `index` diverged from.
 ///
@@ -44,49 +44,55 @@ fn lineage(branches: &[BranchView]) -> Vec<usize> {
     std::iter::successors(current, |&index| fork_origin(branches, index)).collect()
 }
 
-/// The branch list, tree and tools. Visually hidden while the run has only one branch.
+/// The button that unfolds the branches and, once there are two, the one that compares them.
 #[component]
-pub fn BranchTree() -> impl IntoView {
-    let (run, panes) = (use_run(), use_panes());
-    let branches = Memo::new(move |_| {
-        run.events_revision();
-        untrack(|| run.branches())
-    });
-    let has_forks = Memo::new(move |_| branches.with(|branches| branches.len() > 1));
-    let renaming = RwSignal::new(false);
-    view! {
-        <div class="branches" class:sr=move || !has_forks.get() class:folded=move || panes.branches_collapsed.get()>
-            <ul role="list" aria-label=tr!("Branches")>
-                <For
-                    each=move || branches.get()
-                    key=|branch| (branch.index, branch.current, branch.length, branch.label.clone())
-                    children=move |branch| row(branches, branch)
-                />
-            </ul>
-            {move || has_forks.get().then(|| drawing(branches))}
-            {move || has_forks.get().then(|| tools(branches, renaming))}
-        </div>
-    }
+pub fn BranchList() -> impl IntoView {
+    let (run, selection, panes) = (use_run(), use_selection(), use_panes());
+    let branches = Memo::new(move |_| run.branches());
+    let (count, is_open) = (Memo::new(move |_| branches.with(Vec::len)), RwSignal::new(false));
+    let has_panel =
+        untrack(|| use_view_mode().shows_details()) && !use_restrictions().disables(Feature::Details);
+    let compare = move || {
+        let open = move |_| {
+            is_open.set(false);
+            selection.compare(None);
+            panes.open(PanelView::Compare);
+            request_animation_frame(|| _ = focus_on(".inspector [aria-selected=true]"));
+        };
+        (has_panel && count.get() > 1)
+            .then(|| view! { <button class="btn compare-branches" on:click=open>{tr!("Compare")}</button> })
+    };
+    let label = view! { {Icon::Fork.view()}<span class="word">{move || trn!("{n} branch", "{n} branches", count.get())}</span> };
+    let content = move || {
+        view! {
+            <div class="branches">
+                <ul role="list" aria-label=tr!("Branches")>
+                    <For each=move || 0..count.get() key=|index| *index children=move |index| row(branches, index)/>
+                </ul>
+                {drawing(branches)}
+            </div>
+            <div class="branch-tools">{tools(branches)}{compare}</div>
+        }
+    };
+    view! { {popover("branch-list", label, is_open, content)} {compare} }
 }
 
-fn row(branches: Memo<Vec<BranchView>>, branch: BranchView) -> View {
+fn row(branches: Memo<Vec<BranchView>>, index: usize) -> View {
     let (run, editor) = (use_run(), use_editor());
-    let BranchView { index, current, length, label, named, .. } = branch;
-    let label = if named { label } else { run.names().in_text(&label) };
-    let count = branches.with_untracked(Vec::len);
+    let is_current = move || branches.read().get(index)?.current.then_some("true");
+    let text = move || {
+        let BranchView { length, label, named, .. } = branches.read().get(index)?.clone();
+        let (label, count) =
+            (if named { label } else { run.names().in_text(&label) }, branches.with(Vec::len));
+        Some(view! {
+            <span class="sr">" "{trn!("of {count}, {n} event:", "of {count}, {n} events:", length)}" "</span>
+            <span class="branch-label" title=label.clone()>{label}</span>
+        })
+    };
     view! {
         <li>
-            <button
-                class="branch"
-                aria-current=current.then_some("true")
-                title=label.clone()
-                tabindex={if count > 1 { "0" } else { "-1" }}
-                on:click=move |_| editor.switch(index)
-            >
-                <span class="sr">{tr!("Branch")}" "</span>
-                <b>{index + 1}</b>
-                <span class="sr">" "{trn!("of {count}, {n} event:", "of {count}, {n} events:", length)}" "</span>
-                <span class="branch-label">{label.clone()}</span>
+            <button class="branch" aria-current=is_current on:click=move |_| editor.switch(index)>
+                <span class="sr">{tr!("Branch")}" "</span><b>{index + 1}</b>{text}
             </button>
         </li>
     }
@@ -123,17 +129,11 @@ fn drawing(branches: Memo<Vec<BranchView>>) -> View {
     }
 }
 
-/// Renders the Rename and Compare buttons, or the name field while renaming.
-fn tools(branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
-    let (editor, selection, panes) = (use_editor(), use_selection(), use_panes());
-    let current = move || branches.with(|branches| branches.iter().find(|branch| branch.current).cloned());
-    let compare = move |_| {
-        selection.compare(None);
-        panes.lower_tab.set(LowerTab::Compare);
-        request_animation_frame(|| {
-            focus_on(".lower-tabs [aria-selected=true]");
-        });
-    };
+/// Renders the Fork and Rename buttons, or the name field while renaming.
+fn tools(branches: Memo<Vec<BranchView>>) -> impl IntoView {
+    let (editor, renaming) = (use_editor(), RwSignal::new(false));
+    let current =
+        move || branches.with_untracked(|branches| branches.iter().find(|branch| branch.current).cloned());
     let form = move |branch: BranchView| {
         let index = branch.index;
         let close = move || {
@@ -147,7 +147,10 @@ fn tools(branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
                 editor.rename(index, &event_target_value(&event));
                 close();
             }
-            "Escape" => close(),
+            "Escape" => {
+                event.prevent_default();
+                close();
+            }
             _ => {}
         };
         view! {
@@ -162,8 +165,9 @@ fn tools(branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
     };
     let buttons = move || {
         view! {
+            <button class="btn" title=tr!("Fork here (F)") on:click=move |_| editor.fork()>{Icon::Fork.view()}{tr!("Fork here")}</button>
             <button
-                class="chip rename-branch"
+                class="btn rename-branch"
                 on:click=move |_| {
                     renaming.set(true);
                     request_animation_frame(|| {
@@ -174,17 +178,9 @@ fn tools(branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
                 {Icon::Pen.view()}
                 {tr!("Rename")}
             </button>
-            <button class="chip" on:click=compare>{tr!("Compare")}</button>
         }
     };
-    view! {
-        <div class="branch-tools">
-            {move || match current().filter(|_| renaming.get()) {
-                Some(branch) => form(branch),
-                None => buttons(),
-            }}
-        </div>
-    }
+    move || current().filter(|_| renaming.get()).map_or_else(buttons, form)
 }
 
 #[cfg(test)]

@@ -226,7 +226,9 @@ impl PlaygroundState {
             self.dares.on_move(cx);
         }
         let is_running = cx.transport.is_playing() && cx.run.as_ref().is_some_and(|run| run.end.is_none());
-        if cx.counts_goals() && self.dares.judge(report, cx, timeline) && is_running {
+        // A sandbox's dares are folded away, so a pause for their explanation would look like a hang.
+        let pauses_for_star = is_running && !cx.lesson.casting.has_tools;
+        if cx.counts_goals() && self.dares.judge(report, cx, timeline) && pauses_for_star {
             self.is_waiting = true;
             cx.run.iter_mut().for_each(|run| run.animation = Animation::default());
             cx.commands.push(Command::Pause);

@@ -1,0 +1,102 @@
+//! The sandbox's caption: what has just been decided and why, and which assumption the learner has broken.
+
+use faultline_course::{Block, plain_text};
+use faultline_player::AttemptInput;
+use faultline_player::caption::sentences;
+use faultline_player::sandbox::broken_assumptions;
+use faultline_sim::Timeline;
+
+use super::Sandbox;
+use crate::ui::widgets::hand_off_focus;
+use crate::ui::*;
+
+/// The least time for which a caption stays while the run plays, unless the learner acts.
+const READING_MS: f64 = 1_500.0;
+
+/// A caption, and the moment that it describes.
+#[derive(Clone, Default, PartialEq)]
+struct Caption {
+    sentences: Vec<String>,
+    broken_assumptions: Vec<String>,
+    revision: u64,
+    /// The number of the learner's interventions.
+    moves: usize,
+    written_at_ms: f64,
+}
+
+pub fn view(sandbox: Sandbox) -> View {
+    let caption = follow_run(sandbox);
+    let sentences = Memo::new(move |_| caption.read().sentences.clone());
+    let broken = Memo::new(move |_| caption.read().broken_assumptions.join(" "));
+    let headline = Memo::new(move |_| sentences.read().first().cloned());
+    effect(move |_| headline.get().filter(|_| untrack(|| sandbox.playback.is_playing())).map(announce));
+    let text = move || match &sentences.read()[..] {
+        [] => view! { <p>{introduction(sandbox)}</p> },
+        sentences => sentences.iter().map(|text| view! { <p>{text.clone()}</p> }).collect_view(),
+    };
+    let demonstrated = Memo::new(move |_| Some(sandbox.dares().get(sandbox.demonstrated_dare()?)?.0.clone()));
+    let demonstration = move || {
+        let take_over = move |event| {
+            hand_off_focus(&event, ".sandbox", ".play");
+            sandbox.player.send(AttemptInput::Reset);
+        };
+        let dare = demonstrated.get()?;
+        Some(
+            view! { <button type="button" id="go" class="btn p" on:click=take_over>{tr!("Your turn")}</button> <p><b>{dare}</b></p> },
+        )
+    };
+    view! {
+        <div class="sandbox-caption">
+            // Focusing it unfolds a text that is too long for its box.
+            <section aria-label=tr!("Caption") tabindex="0">
+                {demonstration}
+                <p class="broken-assumption" hidden=move || broken.read().is_empty()>{broken}</p>
+                {text}
+            </section>
+        </div>
+    }
+}
+
+fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
+    let (run, playback) = (sandbox.run, sandbox.playback);
+    let last_cursor = StoredValue::new(None::<u32>);
+    Memo::new(move |shown: Option<&Caption>| {
+        let (revision, cursor, now_ms) = (run.revision(), run.cursor(), js_sys::Date::now());
+        let has_stepped = last_cursor.get_value().is_some_and(|last| last.abs_diff(cursor) == 1);
+        last_cursor.set_value(Some(cursor));
+        let moves = run.with_timeline(|timeline| timeline.interventions().len()).unwrap_or(0);
+        match shown.filter(|shown| playback.is_playing() && shown.moves == moves) {
+            Some(shown) if shown.revision == revision => return shown.clone(),
+            Some(shown) if now_ms - shown.written_at_ms < READING_MS => {
+                // Reading the time makes this run again in the next frame.
+                playback.time_us();
+                return shown.clone();
+            }
+            _ => {}
+        }
+        let write = |timeline: &Timeline| Caption {
+            sentences: match run.narrate(cursor).filter(|_| has_stepped && !playback.is_playing()) {
+                Some(event) => vec![event.text],
+                None => sentences(timeline, &run.names(), run.start_cursor()),
+            },
+            broken_assumptions: broken_assumptions(&sandbox.definition.read_value(), timeline),
+            revision,
+            moves,
+            written_at_ms: now_ms,
+        };
+        run.with_timeline(write).unwrap_or_default()
+    })
+}
+
+/// Returns the text for a run in which nothing has been decided yet. Reactive.
+fn introduction(sandbox: Sandbox) -> String {
+    sandbox.refitted.track();
+    if sandbox.step.is_some() {
+        let invitation = tr!("This is a copy of the step’s run. Nothing that you do here changes the step.");
+        return sandbox.player.refusal.get_value().unwrap_or(invitation).to_owned();
+    }
+    match sandbox.player.lesson().steps[0].prose.first() {
+        Some(Block::Paragraph(line)) => plain_text(line),
+        _ => String::new(),
+    }
+}

@@ -1,0 +1,122 @@
+//! The sandbox's screen. `style/sandbox.css` arranges its parts for each size of window.
+
+use std::rc::Rc;
+
+use faultline_course::Lesson;
+use faultline_model::FigureKind;
+use faultline_player::rule_card::StepCard;
+use faultline_scene::is_panel_figure;
+use faultline_sim::Scenario;
+
+use super::{Sandbox, caption, header};
+use crate::lesson::playground::control_list;
+use crate::lesson::rule_card::{Marks, rule_list};
+use crate::lesson::step::show_chart;
+use crate::platform::page_url::Controls;
+use crate::session::{Feature, use_restrictions};
+use crate::stage::{ClockUse, Stage, ToolStrip, Toolbar, Tools};
+use crate::ui::widgets::{Icon, lazy};
+use crate::ui::*;
+use crate::workbench::transport::Transport;
+use crate::workbench::{Panel, PanelContent, use_panes};
+
+/// The windows in which the panel covers the stage, and so starts closed. This must match the style sheet.
+const PANEL_COVERS_STAGE: &str = "(width < 700px), (width < 1000px) and (height < 900px)";
+
+impl Sandbox {
+    /// Renders the whole view, with the given playback controls.
+    pub fn view(self, controls: Controls) -> View {
+        let (definition, restrictions) = (self.definition.read_value(), use_restrictions());
+        Tools::provide(Signal::stored(ClockUse {
+            sentence: definition.clocks.clone(),
+            offsets: definition.offsets.clone(),
+            skews_offset: definition.skews_offset,
+        }));
+        provide_context(self.player);
+        let (is_open, is_wide) = (use_panes().is_open, RwSignal::new(false));
+        is_open.set(!use_media_query(PANEL_COVERS_STAGE).get_untracked());
+        let has_panel = !restrictions.disables(Feature::Details);
+        let shows_panel = move || has_panel && is_open.get();
+        view! {
+            <div class="sandbox" class:panel-open=shows_panel class:panel-wide=is_wide>
+                {header::view(self)}
+                <main>
+                    <Toolbar/>
+                    <div class="sandbox-stage"><Stage/><ToolStrip/></div>
+                    {caption::view(self)}
+                    {has_panel.then(|| view! { <div class="sandbox-panel">{self.panel()}</div> })}
+                    <div class="sandbox-foot">
+                        {(controls != Controls::None).then(|| view! { <Transport controls/> })}
+                        {has_panel.then(|| panel_buttons(is_open, is_wide))}
+                    </div>
+                </main>
+            </div>
+        }
+    }
+
+    fn panel(self) -> View {
+        let player = self.player;
+        let controls = move |lesson: &Lesson| {
+            lesson.steps[0]
+                .playground
+                .as_ref()
+                .map(|it| control_list(player, it.controls.clone()))
+                .into_view()
+        };
+        let chart = move |lesson: &Lesson| {
+            let chart = lesson.steps[0].chart.clone();
+            chart.map(|it| lazy(tr!("The chart"), move || show_chart(player, it.clone()))).into_view()
+        };
+        let content = PanelContent {
+            figures: self.figures(),
+            rule_card: Some(Rc::new(move || self.with_lesson(move |it| self.rule_card(it).into_view()))),
+            controls: Some(Rc::new(move || self.with_lesson(controls))),
+            restart: self.is_editable().then(|| Callback::new(move |it: Scenario| self.restart(&it))),
+            defaults: Some(Signal::derive(move || self.defaults())),
+            featured_knobs: self.step.map(|step| step.player.lesson().knobs.clone()).unwrap_or_default(),
+        };
+        view! { <Panel content/> {self.with_lesson(chart)} }
+    }
+
+    /// Returns the protocol's figures, and the one that Details has taken off the step's stage.
+    fn figures(self) -> Vec<(String, FigureKind)> {
+        let mut figures = self.definition.read_value().figures.clone();
+        let own = self
+            .step
+            .map(|step| step.player.place())
+            .and_then(|(lesson, step)| lesson.casting_at(step).figure);
+        if let Some(kind) =
+            own.filter(|kind| is_panel_figure(*kind) && figures.iter().all(|it| it.1 != *kind))
+        {
+            figures.insert(0, (tr!("Figure").to_owned(), kind));
+        }
+        figures
+    }
+
+    fn rule_card(self, lesson: &Lesson) -> Option<View> {
+        let (card, marks) = (StepCard::new(lesson, 0)?, Marks::of(self.player));
+        let rows = Memo::new(move |_| self.run.with_timeline(|run| card.rows_in(run)).unwrap_or_default());
+        Some((move || rule_list(&rows.read(), marks, &|_| None)).into_view())
+    }
+}
+
+fn panel_buttons(is_open: RwSignal<bool>, is_wide: RwSignal<bool>) -> View {
+    let widen = move |_| {
+        is_wide.set(!is_wide.get_untracked() || !is_open.get_untracked());
+        is_open.set(true);
+    };
+    view! {
+        <button
+            type="button" class="btn square quiet widen-panel" aria-label=tr!("Widen the panel") title=tr!("Widen the panel")
+            aria-pressed=move || (is_wide.get() && is_open.get()).to_string() on:click=widen
+        >
+            {Icon::Back.view()}{Icon::Forward.view()}
+        </button>
+        <button
+            type="button" class="btn quiet toggle-panel" aria-expanded=move || is_open.get().to_string()
+            on:click=move |_| is_open.update(|it| *it = !*it)
+        >
+            {move || if is_open.get() { tr!("Hide panel") } else { tr!("Show panel") }}
+        </button>
+    }
+}
