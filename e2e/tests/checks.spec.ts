@@ -22,21 +22,46 @@ async function openSmallCluster(player: Player, params: Record<string, string> =
 }
 
 const search = (page: Page) => page.getByRole('button', { name: 'Search', exact: true });
-const rule = (page: Page) => page.locator('[data-rule="persist-vote"]');
+const rule = (page: Page) => page.getByRole('switch', { name: 'Persist vote' });
 const results = (page: Page) => page.getByRole('region', { name: 'Search results' });
+
+/** Opens the model checker, with its form unfolded. */
+async function openSearch(player: Player) {
+  await (await player.inspect('Model checker')).getByText('Search with your own bounds').click();
+}
+
+for (const [protocol, name] of [['raft', 'Persist vote'], ['raft', 'Up to date'], ['paxos', 'Adopt highest'], ['two-phase-commit', 'Log decision']]) {
+  test(`${protocol} without “${name}” has a failure to find, watch and share`, async ({ page, player }) => {
+    test.slow();
+    await page.goto(`sandbox/${protocol}/`);
+    const settings = await player.inspect('Settings');
+    await settings.getByRole('switch', { name }).uncheck();
+    await settings.getByRole('button', { name: 'Find a failure' }).click();
+    await results(page).getByRole('button', { name: 'Watch it' }).click({ timeout: 30_000 });
+    const violation = page.locator('.tab-badge');
+    await expect(violation).toHaveCount(0);
+    await expect(violation).toBeVisible({ timeout: 30_000 });
+    await page.getByRole('button', { name: 'Share', exact: true }).click();
+    const link = await page.getByLabel('Link to this run').inputValue();
+    await page.goto('about:blank');
+    await page.goto(link);
+    await expect(violation).toBeVisible();
+  });
+}
 
 test('search finds a replayable violation without persist-vote, and none with it', async ({ page, player }) => {
   await openSmallCluster(player);
   const panel = await player.inspect('Checks');
   await expect(panel.getByText('At most one leader is elected in any term').first()).toBeVisible();
 
+  await openSearch(player);
   await rule(page).uncheck();
   await expect(player.liveRegion).toContainText('is off. The run has restarted');
   await search(page).press('Enter');
   const found = results(page).getByRole('listitem').first();
   await expect(found.getByRole('heading')).toContainText('Violated in 7 steps');
   await expect(found.getByRole('heading')).toBeFocused();
-  await expect(found).toContainText('election-safety');
+  await expect(found).toContainText('At most one leader');
   await expect(found).toContainText(/[\d,]+ states, depth \d+, [\d,]+ states per second/);
 
   // The counterexample opens one event before the violation.
@@ -55,16 +80,19 @@ test('search finds a replayable violation without persist-vote, and none with it
   expect(await player.call<unknown[]>('branches')).toHaveLength(2);
 
   // The evidence lists both elections and is highlighted in every pane.
+  await player.inspect('Properties');
   const end = (await player.view()).event;
   const evidence = panel.getByRole('list', { name: /^Evidence: At most one leader/ });
   const items = evidence.getByRole('button');
   await expect(items).toHaveCount(2);
   await expect(items.first()).toContainText(/^S\d leads/);
   await expect(items.last()).toContainText(/S\d leads: this causes the violation/);
+  await player.inspect('Diagram');
   await expect(page.locator('.violation-marker')).toHaveAttribute('d', /A/);
   await expect(page.locator('.violation-path')).toHaveAttribute('d', /L/);
   await expect(player.spacetime.getByRole('button', { name: /, in a violation$/ })).toHaveCount(2);
   // Seeking to a piece of evidence keeps the highlight, although the property still holds at that point.
+  await player.inspect('Properties');
   await items.first().focus();
   await page.keyboard.press('Enter');
   const evidenceBar = page.getByRole('region', { name: 'Evidence', exact: true });
@@ -81,6 +109,7 @@ test('search finds a replayable violation without persist-vote, and none with it
   await evidenceBar.getByRole('button', { name: 'Dismiss' }).click();
   await expect(evidenceBar).toHaveCount(0);
 
+  await openSearch(player);
   await rule(page).check();
   await search(page).press('Enter');
   const exhausted = results(page).getByRole('listitem').first();
@@ -94,7 +123,7 @@ test('the page stays responsive during a search, and canceling it leaves the run
   await player.openSandbox('raft');
   await player.call('step', 20);
   const digest = await player.digest();
-  await player.inspect('Checks');
+  await openSearch(player);
   await page.getByLabel('Timeouts').fill('12');
   await page.getByLabel('Timeouts').press('Tab');
   // The warning about an unbounded search must appear before much memory is used. Record the usage at that
@@ -115,16 +144,15 @@ test('the page stays responsive during a search, and canceling it leaves the run
   expect(memory, 'progress includes memory usage').not.toBe('');
   expect(Number(memory.replace(',', '')), 'MiB in use when the warning appears').toBeLessThan(128);
   await waitForRender(page);
-  await expect(search(page), 'the search is still running').toHaveCount(0);
   await page.getByRole('button', { name: 'Cancel', exact: true }).press('Enter');
-  await expect(search(page)).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Find a failure' })).toBeFocused();
   await expect(page.locator('.search-progress')).toHaveCount(0);
   expect(await player.digest()).toBe(digest);
 });
 
 test('shows the distance to a violation and the next step toward it', async ({ page, player }) => {
   await openSmallCluster(player, { 'persist-vote': 'off' });
-  await player.inspect('Checks');
+  await player.inspect('Model checker');
   const distance = page.locator('.distance-result');
   await page.getByRole('button', { name: 'How far is a violation from here?' }).click();
   await expect(distance.first()).toHaveText('You are 7 steps from a violation of election-safety.');
@@ -162,7 +190,7 @@ test('faultline.search finds counterexamples and validates its arguments', { tag
 
 test('search recovers from a worker that crashes or fails to start', async ({ page, player }) => {
   await openSmallCluster(player, { 'persist-vote': 'off' });
-  await player.inspect('Checks');
+  await openSearch(player);
   // The worker crashes on its first request.
   await page.evaluate(() => {
     const RealWorker = window.Worker;
@@ -191,7 +219,7 @@ test('search recovers from a worker that crashes or fails to start', async ({ pa
 
 test('detects a worker that dies silently', async ({ page, player }) => {
   await openSmallCluster(player, { 'persist-vote': 'off' });
-  await player.inspect('Checks');
+  await openSearch(player);
   await page.evaluate(() => {
     const RealWorker = window.Worker;
     (window as unknown as { Worker: unknown }).Worker = class extends RealWorker {
@@ -239,6 +267,7 @@ test('generic checkers report when and why a violation occurred, and link to evi
   await items.first().press('Enter');
   await expect(page.getByRole('region', { name: 'Evidence', exact: true })).toBeVisible();
   expect((await player.view()).event).toBeLessThan(before);
+  await player.inspect('Diagram');
   await expect(page.locator('.violation-marker')).toHaveAttribute('d', /A/);
 });
 

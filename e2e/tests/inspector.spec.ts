@@ -1,4 +1,4 @@
-// The inspector's State and Events tabs, and the names that Details uses.
+// The side panel's tabs, and the names that Details uses.
 import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
@@ -27,7 +27,7 @@ test('a causal chain can be followed by keyboard to the client request', async (
   const panel = await explain(player);
   const heading = panel.getByRole('heading', { level: 2 });
   await expect(heading).toContainText(`Event ${cursor}`);
-  await expectAccessible(page, 'an explanation', '.pane-inspector');
+  await expectAccessible(page, 'an explanation', '.inspector');
   const causes = panel.getByRole('list', { name: 'Causes' }).getByRole('button');
   expect(await causes.count()).toBeGreaterThan(2);
   expect((await causes.last().boundingBox())!.x, 'the causes form a column').toBe((await causes.first().boundingBox())!.x);
@@ -74,7 +74,61 @@ test('runs a node’s timer early, and shows the fields of a message', async ({ 
   await state.getByRole('button', { name: 'Run now: S2’s election timer fires' }).click();
   await player.stepUntil((view) => view.flights.length > 0);
   await player.message('RequestVote', 'S2', 'S1').press('Enter');
-  await expect(state.locator('.why')).toContainText(/RequestVote from S2 to S1\s*term\s*1/);
+  await expect(state.getByRole('heading')).toHaveText(/^RequestVote from S2 to S1\s*in flight/);
+  await state.getByRole('button', { name: 'Deliver now' }).click();
+  await player.inspect('Rules');
+  await player.inspect('State');
+  await expect(state.getByRole('heading')).toContainText('not in flight');
+  await expect(state.getByRole('row', { name: 'term 1', exact: true })).toBeVisible();
+});
+
+test('six tabs fit in both languages, and each is accessible @desktop @phone', async ({ page, player }) => {
+  for (const language of ['en', 'es']) {
+    await player.openSandbox('raft', `?at=40&lang=${language}`);
+    const list = page.locator('.inspector-tabs');
+    await expect(list.getByRole('tab')).toHaveCount(6);
+    expect(await list.evaluate((it) => it.scrollWidth - it.clientWidth), language).toBe(0);
+  }
+  for (const tab of await page.locator('.inspector-tabs > *').all()) {
+    await tab.click();
+    await expectAccessible(page, await tab.innerText(), '.inspector');
+  }
+});
+
+test('the running simulation never overwrites what is being typed', { tag: '@core' }, async ({ page, player }) => {
+  await player.openSandbox('raft');
+  const settings = await player.inspect('Settings');
+  await settings.getByText('Cluster size and seed').click();
+  for (const label of ['Seed', 'Servers']) {
+    const field = settings.getByLabel(label, { exact: true });
+    await field.clear();
+    await player.call('step', 20);
+    await page.keyboard.type('7');
+    await player.call('step', 20);
+    await expect(field).toHaveValue('7');
+    await page.keyboard.press('Enter');
+    await expect(field).toBeFocused();
+  }
+  expect((await player.view()).nodes.filter((node) => !node.client)).toHaveLength(7);
+});
+
+test('packet loss acts on the live run, and rewinding undoes it', async ({ player }) => {
+  await player.openSandbox('raft', '?at=40');
+  const loss = (await player.inspect('Settings')).getByRole('slider', { name: 'Packet loss' });
+  await loss.press('End');
+  expect((await player.view()).event).toBe(41);
+  await player.perform('run 2s');
+  expect((await player.view()).nodes.filter((node) => node.role === 'candidate')).toHaveLength(4);
+  await expect(loss).toHaveAttribute('aria-valuetext', '100%');
+  await player.call('seek', { event: 40 });
+  await expect(loss).toHaveAttribute('aria-valuetext', '0%');
+});
+
+test('the URL can lock the settings and hide the model checker', async ({ player }) => {
+  await player.openSandbox('raft', '?lock=faults&hide=hints');
+  await expect((await player.inspect('Settings')).getByRole('slider', { name: 'Packet loss' })).toBeDisabled();
+  await expect(await player.inspect('Checks')).toContainText('At most one leader');
+  await expect(player.inspector.getByRole('tab', { name: 'Model checker' })).toHaveCount(0);
 });
 
 test('Details uses the lesson’s names, and the API keeps the ids', { tag: '@core' }, async ({ page, player }) => {
@@ -83,16 +137,16 @@ test('Details uses the lesson’s names, and the API keeps the ids', { tag: '@co
   expect((await player.view()).because?.text).toContain('C1 is asked to write x=1');
   const events = await player.call<{ text: string }[]>('events', { from: 1 });
   expect(events.at(-1)?.text).toContain('C1 is asked to write x=1');
-  await expect(player.stage.locator('.caption')).toContainText('Ana is asked to write x=1');
   await player.perform('run 100ms');
+  await player.inspect('Diagram');
   await expect(player.spacetime.locator('.lane-name')).toHaveText(['S1', 'S2', 'S3', 'Ana']);
   for (const tab of ['State', 'Events', 'Checks'] as const) {
     await expect(await player.inspect(tab), tab).toContainText('Ana');
     await expect(page.getByRole('main'), tab).not.toContainText('C1');
   }
   await player.call('fork');
-  await page.getByRole('tab', { name: 'Compare' }).click();
+  await player.inspect('Compare');
   await expect(page.getByRole('rowheader', { name: 'Ana' })).toBeVisible();
   await player.stage.locator('#node-3').press('Enter');
-  await expect(page.getByRole('menu')).toHaveAccessibleName(/^Ana/);
+  await expect(player.inspector.getByRole('heading')).toHaveText(/^Ana/);
 });

@@ -104,7 +104,7 @@ test('an exercise can be explored, reset and solved @desktop', { tag: '@core' },
   await button(page, 'Send').click();
   await expect(page.getByRole('region', { name: 'Try it by hand' })).toContainText('n0: heard echo');
   await button(page, 'Details').click();
-  await player.inspector.getByRole('tab', { name: 'Events' }).click();
+  await player.inspect('Events');
   await expect(player.inspector).toContainText('heard echo');
   expect(await player.call('search', { faults: { requests: 1 }, maxStates: 100 })).toMatchObject({ exhausted: true });
   await button(page, 'Details').click();
@@ -117,15 +117,15 @@ test('an exercise can be explored, reset and solved @desktop', { tag: '@core' },
   await expect(page.getByRole('link', { name: /^1 Echo/ })).toContainText('Solved');
 });
 
-test('a run by hand has the same handles as a playground @desktop', async ({ page, player }) => {
+test('a run by hand has the sandbox’s tools @desktop', async ({ page, player }) => {
   await page.goto('lab/broadcast/');
   await write(page, FORGETFUL_BROADCAST);
   await page.locator('.lab-run').click();
+  await player.tool('Crash server').click();
   await player.handle('Crash n1').click();
   await player.handle('Restart n1').click();
-  await player.handle('Partition').click();
+  await player.tool('Partition').click();
   await player.node('n1').press('Enter');
-  await player.handle('Partition').click();
   await player.handle('Heal').click();
   await player.node('n1').click({ button: 'right' });
   await expect(player.menuItem('Pause')).toBeVisible();

@@ -12,6 +12,14 @@ const focused = (page: Page) =>
 
 const tool = (player: Player, name: RegExp) => player.spacetime.getByRole('button', { name });
 
+/** Opens Raft's diagram in real time, where it shows every event, with its tools unfolded. */
+async function openDiagram(player: Player, query = '') {
+  await player.openSandbox('raft', query);
+  await player.inspect('Diagram');
+  await tool(player, /^Diagram tools/).click();
+  await player.spacetime.getByRole('combobox', { name: 'Axis' }).selectOption('Real time');
+}
+
 interface ParsedEvent {
   number: number;
   /** The node at which the event occurred, such as "S2". */
@@ -31,8 +39,20 @@ async function parseEvents(player: Player): Promise<ParsedEvent[]> {
   });
 }
 
+test('a write stays in view, with labels, after seconds of heartbeats', { tag: '@core' }, async ({ player }) => {
+  await player.openSandbox('raft');
+  await player.perform('run until leader\ninvoke C1 write x=tea\nrun 5s');
+  await player.inspect('Diagram');
+  const label = (text: string) => player.spacetime.locator('.note.sequence', { hasText: text });
+  await expect(label('tea').first()).toBeInViewport();
+  await expect(label('heartbeat')).toHaveCount(0);
+  await player.spacetime.getByRole('switch', { name: 'Heartbeats' }).check();
+  await expect(label('heartbeat').first()).toBeInViewport();
+  await expect(label('tea')).toHaveCount(0);
+});
+
 test('arrow keys move along and across lanes, and Enter seeks', { tag: '@core' }, async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=60');
+  await openDiagram(player, '?at=60');
   await marker(player, 60).focus();
   await expect(marker(player, 60)).toHaveAccessibleName((await player.view()).because!.text);
   const events = await parseEvents(player);
@@ -55,7 +75,7 @@ test('arrow keys move along and across lanes, and Enter seeks', { tag: '@core' }
 });
 
 test('P and F highlight the causal past and future, and Escape clears them', async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=60');
+  await openDiagram(player, '?at=60');
   await marker(player, 40).focus();
   await page.keyboard.press('p');
   await expect(player.liveRegion).toHaveText(/^Event 40: \d+ events? happened before it, \d+ after it; \d+ concurrent with it\.$/);
@@ -72,7 +92,7 @@ test('P and F highlight the causal past and future, and Escape clears them', asy
 });
 
 test('finds and announces the causal path between two events', async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=60');
+  await openDiagram(player, '?at=60');
   // An election timer fires, and the resulting requests reach several nodes.
   const events = await parseEvents(player);
   const timer = events.find((event) => /election timer fires/.test(event.text))!;
@@ -100,7 +120,7 @@ test('finds and announces the causal path between two events', async ({ page, pl
 });
 
 test('lanes can be reordered and collapsed by keyboard', async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=60');
+  await openDiagram(player, '?at=60');
   const lane = (name: string) => player.spacetime.getByRole('button', { name: `Lane ${name}`, exact: true });
   const laneY = async (name: string) => (await lane(name).boundingBox())!.y;
   expect(await laneY('S1')).toBeLessThan(await laneY('S2'));
@@ -122,7 +142,7 @@ test('lanes can be reordered and collapsed by keyboard', async ({ page, player }
 });
 
 test('the event number and logical time axes space events evenly', async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=30');
+  await openDiagram(player, '?at=30');
   await player.spacetime.getByRole('combobox', { name: 'Axis' }).selectOption('Event number');
   const x = async (event: number) => (await marker(player, event).boundingBox())!.x;
   await expect.poll(async () => Math.round((await x(25)) - (await x(24)))).toBeGreaterThan(5);
@@ -142,7 +162,7 @@ test('the event number and logical time axes space events evenly', async ({ page
 });
 
 test('vector timestamps are shown and announced', async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=12');
+  await openDiagram(player, '?at=12');
   await marker(player, 12).focus();
   await page.keyboard.press('v');
   await expect(player.liveRegion).toHaveText(/^Vector timestamp: S1 \d+, S2 \d+, /);
@@ -150,7 +170,7 @@ test('vector timestamps are shown and announced', async ({ page, player }) => {
 });
 
 test('lanes show why a message was lost, and local time for skewed clocks', async ({ page, player }) => {
-  await player.openSandbox('raft');
+  await openDiagram(player);
   await player.act({ script: 'run until leader' });
   await player.stepUntil((view) => view.flights.length > 0);
   await player.act({ drop: (await player.view()).flights[0].id });
@@ -161,8 +181,7 @@ test('lanes show why a message was lost, and local time for skewed clocks', asyn
 });
 
 test('the causal past can be shown and cleared by touch', { tag: '@phone' }, async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=60');
-  await player.showPane('Diagram');
+  await openDiagram(player, '?at=60');
   for (const name of [/^Causal past/, /^Causal future/, /^Path/, /^Vector/, /^Zoom in/, /^Zoom to fit/]) {
     const box = (await tool(player, name).boundingBox())!;
     expect(Math.min(box.width, box.height), String(name)).toBeGreaterThanOrEqual(44);
@@ -176,7 +195,7 @@ test('the causal past can be shown and cleared by touch', { tag: '@phone' }, asy
 });
 
 test('the wheel zooms and pans a large run, which is drawn on a canvas', async ({ page, player }) => {
-  await player.openSandbox('raft');
+  await openDiagram(player);
   await player.call('step', 5_000);
   await tool(player, /^Zoom to fit/).click();
   await expect(player.spacetime.locator('canvas')).toBeVisible();
@@ -185,20 +204,20 @@ test('the wheel zooms and pans a large run, which is drawn on a canvas', async (
   const ticks = () => page.locator('.tick-text').evaluateAll((ticks) => ticks.map((tick) => tick.getBoundingClientRect().x));
   for (const gesture of [{ deltaY: -100, ctrlKey: true }, { deltaX: -24, shiftKey: true }]) {
     const before = await ticks();
-    await plot.dispatchEvent('wheel', { clientX: x + 600, clientY: y + 80, ...gesture });
+    await plot.dispatchEvent('wheel', { clientX: x + 200, clientY: y + 80, ...gesture });
     await expect.poll(ticks).not.toEqual(before);
   }
 });
 
 test('dense events are clustered, and clicking a cluster zooms in', async ({ page, player }) => {
-  await player.openSandbox('raft');
+  await openDiagram(player);
   await player.call('step', 20_000);
   await tool(player, /^Zoom to fit/).click();
   const plot = (await page.locator('.spacetime-plot').boundingBox())!;
   const lane = (await player.spacetime.getByRole('button', { name: 'Lane S3', exact: true }).boundingBox())!;
   const readout = player.spacetime.locator('.readout');
   // Clusters are 38 pixels apart, so this sweep must hit one.
-  for (let x = 300; x < 360; x += 6) {
+  for (let x = 200; x < 260; x += 6) {
     await page.mouse.move(plot.x + x, lane.y + lane.height / 2);
     await waitForRender(page);
     if ((await readout.count()) > 0 && /events from/.test((await readout.textContent()) ?? '')) break;
@@ -212,8 +231,7 @@ test('dense events are clustered, and clicking a cluster zooms in', async ({ pag
 });
 
 test('pinching zooms the diagram and dragging pans it', { tag: '@phone' }, async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=60');
-  await player.showPane('Diagram');
+  await openDiagram(player, '?at=60');
   const plot = (await page.locator('.spacetime-plot').boundingBox())!;
   const distance = async () => {
     const [a, b] = [await marker(player, 54).boundingBox(), await marker(player, 60).boundingBox()];
@@ -240,7 +258,7 @@ test('pinching zooms the diagram and dragging pans it', { tag: '@phone' }, async
 });
 
 test('loading a small run hides the canvas of a large one', async ({ page, player }) => {
-  await player.openSandbox('raft');
+  await openDiagram(player);
   const shortTimeouts = { 'election-min': '12ms', 'election-max': '24ms', latency: 'constant 20ms' };
   await player.call('load', { protocol: 'raft', nodes: 5, params: shortTimeouts, seed: 1 });
   await player.act({ script: 'run 2s' });
@@ -250,18 +268,17 @@ test('loading a small run hides the canvas of a large one', async ({ page, playe
   await expect(canvas).toBeHidden();
 });
 
-test('the names of lanes and events follow the cast', async ({ page, player }) => {
+test('the names of lanes and events follow the cast', async ({ player }) => {
   const expectLanes = async () => {
     const names = (await player.view()).nodes.map(({ id }) => `Lane ${id}`);
     const lanes = player.spacetime.getByRole('group', { name: 'Lanes' }).getByRole('button');
     await expect.poll(() => lanes.evaluateAll((lanes) => lanes.map((lane) => lane.ariaLabel))).toEqual(names);
     await expect(player.spacetime.locator('.lane-name')).toHaveText(names.map((name) => name.slice(5)));
   };
-  await player.openSandbox('raft');
+  await openDiagram(player);
   await expectLanes();
   // The clients move up into lanes that were servers'.
-  await page.getByLabel('Servers').fill('3');
-  await page.keyboard.press('Enter');
+  await player.call('load', { protocol: 'raft', nodes: 3 });
   await expectLanes();
   await player.call('load', { protocol: 'raft', nodes: 3, params: { 'name-S1': 'Ada' } });
   await expectLanes();

@@ -83,7 +83,7 @@ pub fn Author(url: PageUrl) -> impl IntoView {
         label: tr!("Panes"),
         class: "author-tabs",
         prefix: "author-tab",
-        names: vec![tr!("Text"), tr!("Protocol"), tr!("Lesson")],
+        names: [tr!("Text"), tr!("Protocol"), tr!("Lesson")].map(String::from).into(),
         selected: active_tab.into(),
         on_select: Callback::new(move |tab| active_tab.set(tab)),
         badge: Callback::new(|_| ().into_view()),

@@ -106,7 +106,7 @@ fn side(page: Page) -> View {
     panels.push(own(Tab::Yaml, "YAML", source::source));
     panels.extend(last);
     page.tab.set(panels[0].id);
-    let names = panels.iter().map(|panel| panel.name).collect();
+    let names = panels.iter().map(|panel| panel.name.to_owned()).collect();
     let panels = StoredValue::new(panels);
     let id = move |index: usize| panels.read_value()[index].id;
     let selected =

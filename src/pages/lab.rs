@@ -12,6 +12,7 @@ mod completion;
 mod consent;
 mod header;
 mod index;
+mod layout;
 mod markdown;
 mod panels;
 mod run_player;
@@ -28,11 +29,8 @@ use self::workspace::Workspace;
 use crate::api;
 use crate::platform::lab::{EMBED_SLUG, custom_exercise, needs_consent};
 use crate::platform::page_url::{PageKind, PageUrl};
-use crate::session::use_view_mode;
-use crate::shell::{self, Heading, Player};
-use crate::ui::widgets::LazyPane;
+use crate::shell::{self, Heading};
 use crate::ui::*;
-use crate::workbench::Pane;
 
 /// The last part of the address at which a teacher's exercise file opens.
 const CUSTOM: &str = "custom";
@@ -75,16 +73,13 @@ fn forward(page: &str, run: &Run) -> bool {
 
 fn exercise_page(url: &PageUrl, page: String, exercise: Exercise, linked: Option<Run>) -> View {
     shell::start_session(url);
-    use_view_mode().set_details(false);
     api::install();
     let heading = Signal::stored(Heading {
         title: translate(&exercise.title).to_owned(),
         embed: Some(EMBED_SLUG.to_owned()),
         sandbox: None,
-        left_tab_label: tr!("Code"),
     });
     let workspace = Workspace::new(&page, exercise, linked.is_some());
-    let first = if linked.is_some() { Pane::Stage } else { Pane::Lesson };
     if let Some(run) = linked {
         workspace.offer(run);
     }
@@ -93,11 +88,7 @@ fn exercise_page(url: &PageUrl, page: String, exercise: Exercise, linked: Option
             workspace.offer(run);
         }
     });
-    let header = Some(Callback::new(move |sheet| header::view(workspace, sheet)));
-    let left: LazyPane = Rc::new(move || code_pane::view(workspace));
-    let above_stage: Option<LazyPane> = Some(Rc::new(move || panels::view(workspace)));
-    let below_stage: Option<LazyPane> = Some(Rc::new(move || cards::view(workspace)));
-    view! { <Player heading first header left above_stage below_stage/> }
+    layout::view(workspace, heading)
 }
 
 /// Calls `on_run` whenever the URL's fragment changes to a code lab run.

@@ -18,9 +18,10 @@ use wasm_bindgen::JsCast;
 pub use self::examples::SPANS as EXAMPLE_SPANS;
 use crate::platform::exchange::{Exchange, ExchangeStatus, on_drop_or_paste};
 use crate::platform::page_url::PageUrl;
-use crate::session::{self, RunEditor, Selection, use_editor, use_selection};
+use crate::session::{self, RunEditor, Selection, use_editor, use_selection, use_view_mode};
 use crate::ui::widgets::{FileButton, ThemeButton};
 use crate::ui::*;
+use crate::workbench::Panes;
 use crate::workbench::checks::{Evidence, use_evidence};
 
 /// The contents of the page's main area.
@@ -69,6 +70,8 @@ struct PageState {
 pub fn TracePage(url: PageUrl) -> impl IntoView {
     session::provide();
     Evidence::provide();
+    Panes::provide();
+    use_view_mode().set_details(true);
     let page = PageState {
         editor: use_editor(),
         selection: use_selection(),

@@ -24,6 +24,7 @@ mod labels;
 mod lanes;
 mod model;
 mod palette;
+mod sequence;
 mod state;
 mod svg;
 mod trace;

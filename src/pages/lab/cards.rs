@@ -206,13 +206,10 @@ fn last_failure(workspace: Workspace) -> Option<Rc<Failure>> {
     report.failure.clone().map(Rc::new)
 }
 
-/// Describes the latest request and its reply, or else how to inject faults. Reactive.
+/// Describes the latest request and its reply. Reactive.
 fn status(workspace: Workspace) -> View {
     let Some(operation) = workspace.run.with_timeline(|it| it.world().history().pop()).flatten() else {
-        return workspace
-            .allows(Feature::Faults)
-            .then_some(tr!("Tap a message to catch it, crash a node, or swipe to partition the network."))
-            .into_view();
+        return ().into_view();
     };
     let reply =
         operation.result.map_or(tr!("no reply yet").into_view(), |result| view! { <code>{result}</code> });

@@ -8,7 +8,6 @@ use crate::session::{Feature, use_view_mode};
 use crate::shell::Sheet;
 use crate::ui::widgets::{Icon, ThemeButton};
 use crate::ui::*;
-use crate::workbench::Pane;
 
 pub fn view(workspace: Workspace, sheet: RwSignal<Option<Sheet>>) -> View {
     let mode = use_view_mode();
@@ -60,10 +59,9 @@ pub fn view(workspace: Workspace, sheet: RwSignal<Option<Sheet>>) -> View {
 }
 
 fn tabs(workspace: Workspace) -> View {
-    let pane = workspace.panes.visible;
     // This must match the breakpoint in `lab.css`.
     let is_phone = use_media_query("(max-width: 699px)");
-    let shows_code = Memo::new(move |_| is_phone.get() && pane.get() != Pane::Stage);
+    let shows_code = Memo::new(move |_| is_phone.get() && workspace.shows_code.get());
     let tab = move |panel: Option<Panel>, label: &'static str| {
         let own = panel.clone();
         let is_selected = move || (!shows_code.get() && workspace.panel.get() == own).to_string();
@@ -74,7 +72,7 @@ fn tabs(workspace: Workspace) -> View {
         <div class="lab-tabs" role="group" aria-label=tr!("Panes")>
             {tab(Some(Panel::Task), tr!("Task"))}
             <Show when=move || is_phone.get()>
-                <button type="button" aria-pressed=move || shows_code.get().to_string() on:click=move |_| pane.set(Pane::Lesson)>{tr!("Code")}</button>
+                <button type="button" aria-pressed=move || shows_code.get().to_string() on:click=move |_| workspace.shows_code.set(true)>{tr!("Code")}</button>
             </Show>
             {tab(None, tr!("Stage"))}
             {tab(Some(Panel::Reference), "API")}

@@ -10,7 +10,6 @@ use leptos::ev::KeyboardEvent;
 use super::workspace::Workspace;
 use super::{consent, markdown, task};
 use crate::ui::*;
-use crate::workbench::Pane;
 
 /// A panel over the stage.
 #[derive(Clone, PartialEq)]
@@ -71,7 +70,7 @@ fn solution(workspace: Workspace) -> View {
         if is_revealed.get_untracked() {
             workspace.replace_draft(source, tr!("The reference solution replaced your draft."));
             workspace.close_panel();
-            workspace.panes.visible.set(Pane::Lesson);
+            workspace.shows_code.set(true);
         } else {
             workspace.work.update(|work| work.saw_solution = true);
         }

@@ -14,11 +14,10 @@ use faultline_sim::{EventKind, InFlightMessage, Loss, Run, Timeline, VerdictView
 use crate::platform::exchange::use_exchange;
 use crate::platform::worker::{LabError, LabWorker, interpreter};
 use crate::session::{
-    CurrentRun, Feature, Flow, Navigator, Playback, RunEditor, SessionError, Speed, StageSetup, ViewMode,
+    CurrentRun, Feature, Flow, Navigator, Playback, RunEditor, SessionError, Speed, StageSetup,
     flight_fraction, use_controller, use_editor, use_navigator, use_playback, use_restrictions, use_run,
-    use_stage_setup, use_view_mode,
+    use_stage_setup,
 };
-use crate::stage::FreePlay;
 use crate::ui::widgets::editor::{Highlight, HighlightStyle};
 use crate::ui::*;
 
@@ -75,7 +74,6 @@ pub struct RunPlayer {
     navigator: Navigator,
     playback: Playback,
     editor: RunEditor,
-    mode: ViewMode,
     setup: StageSetup,
     /// The code that the stage is running.
     pub source: Memo<Option<Rc<str>>>,
@@ -87,15 +85,13 @@ pub struct RunPlayer {
     pacing: StoredValue<Pacing>,
     /// The position of guided playback, with the cursor that it belongs to.
     playhead: StoredValue<(Playhead, u32)>,
-    /// The learner's own moves, unless the URL disables faults.
-    free_play: Option<FreePlay>,
     worker: LabWorker,
 }
 
 impl RunPlayer {
     pub fn new() -> RunPlayer {
         let (run, navigator, playback) = (use_run(), use_navigator(), use_playback());
-        let (mode, setup) = (use_view_mode(), use_stage_setup());
+        let setup = use_stage_setup();
         let revision = Memo::new(move |_| run.events_revision());
         let scenario = Memo::new(move |_| {
             revision.track();
@@ -108,7 +104,6 @@ impl RunPlayer {
             navigator,
             playback,
             editor: use_editor(),
-            mode,
             setup,
             source: Memo::new(move |_| {
                 Some(Config::from_scenario(scenario.read().as_ref().as_ref()?)?.source)
@@ -129,12 +124,12 @@ impl RunPlayer {
             last_judged,
             pacing: StoredValue::new(Pacing::default()),
             playhead: StoredValue::new((Playhead::default(), 0)),
-            free_play: has_faults.then(|| FreePlay::new(|_| true)),
             worker: LabWorker::new(),
         };
         playback.set_speed(Speed::Guided);
-        let on_tap = move |target| untrack(|| player.free_play()).is_some_and(|play| play.tap(target));
-        use_controller().attach(move |input| player.handle(&input), on_tap);
+        setup.update_config(|config| config.has_menus = has_faults);
+        setup.update_staging(|staging| staging.casting = casting());
+        use_controller().attach(move |input| player.handle(&input), |_| false);
         effect(move |_| navigator.set_end_cursor(player.judged.get().as_ref().map(JudgedRun::last_event)));
         setup.set_view_filter(|timeline, view| {
             inspect::show_crashes(timeline.world(), timeline.events(), view)
@@ -144,8 +139,7 @@ impl RunPlayer {
         let markers = Memo::new(move |_| {
             revision.track();
             let marker = |event: &u32| untrack(|| run.with_timeline(|it| drop_marker(it, *event)))?;
-            let count = if mode.shows_details() { 0 } else { MAX_MARKED_DROPS };
-            drops.get().iter().take(count).filter_map(marker).collect::<Vec<_>>()
+            drops.get().iter().take(MAX_MARKED_DROPS).filter_map(marker).collect::<Vec<_>>()
         });
         let overlay = Memo::new(move |_| Overlay { lost: markers.get(), ..player.overlay() });
         effect(move |_| {
@@ -154,11 +148,6 @@ impl RunPlayer {
         });
         use_exchange().ready(move || player.arrange());
         player
-    }
-
-    /// Returns the learner's moves while the stage has handles. They would distract from the judge's run. Reactive.
-    fn free_play(self) -> Option<FreePlay> {
-        self.free_play.filter(|_| !self.mode.shows_details() && self.judged.with(Option::is_none))
     }
 
     /// Tries `run` in the worker. If `on_done` receives `Ok`, it is safe to [open](RunPlayer::open).
@@ -256,7 +245,7 @@ impl RunPlayer {
         self.setup.update_staging(|staging| (staging.arrangement, staging.requirements) = plan);
     }
 
-    /// Drives guided playback, which stops at the end of the judge's run, and makes the learner's moves.
+    /// Drives guided playback, which stops at the end of the judge's run.
     fn handle(self, input: &Input) -> Flow {
         let cursor = || untrack(|| self.run.with_timeline(Timeline::cursor)).unwrap_or_default();
         match *input {
@@ -276,11 +265,7 @@ impl RunPlayer {
                 self.playback.pause();
                 return Flow::Stop;
             }
-            _ => {
-                if let Some(play) = untrack(|| self.free_play()) {
-                    play.handle(input);
-                }
-            }
+            _ => {}
         }
         Flow::Continue
     }
@@ -293,7 +278,7 @@ impl RunPlayer {
         }
     }
 
-    /// Returns the banner, the outlines and the handles at the cursor. Reactive.
+    /// Returns the banner and the outlines at the cursor. Reactive.
     fn overlay(self) -> Overlay {
         let view = self.run.view();
         let judged = self.judged.get();
@@ -319,11 +304,11 @@ impl RunPlayer {
         let is_following = *expected == self.run.cursor();
         let is_moving = is_following && playhead.is_past(view.time);
         Overlay {
-            banner: outcome.filter(|_| !self.mode.shows_details()),
+            banner: outcome,
             outlines: culprits.map(|node| (node.node, Tone::Bad)).collect(),
             arriving: if is_following { playhead.arriving().to_vec() } else { vec![] },
-            paused: !self.mode.shows_details() && !is_moving && self.is_scripted_now(),
-            ..self.free_play().map(FreePlay::overlay).unwrap_or_default()
+            paused: !is_moving && self.is_scripted_now(),
+            ..Overlay::default()
         }
     }
 
@@ -394,6 +379,10 @@ fn drop_marker(timeline: &Timeline, number: u32) -> Option<DropMarker> {
     Some((message, covered, loss))
 }
 
+fn casting() -> Casting {
+    Casting { has_tools: true, ..Casting::default() }
+}
+
 fn banner(tone: Tone, text: &str) -> Banner {
     // An error in the code has a long explanation, which the card below the stage shows.
     let text = text.split(". ").next().unwrap_or_default();
@@ -412,7 +401,7 @@ fn requirements(timeline: &Timeline) -> Requirements {
         let mut view = world.stage_view();
         inspect::show_crashes(&*world, timeline.events(), &mut view);
         Labels::default().apply(&mut view);
-        requirements.include(&describe(&view, None, &Casting::default(), &overlay));
+        requirements.include(&describe(&view, None, &casting(), &overlay));
     }
     requirements
 }

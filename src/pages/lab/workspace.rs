@@ -20,7 +20,6 @@ use crate::session::{
 use crate::ui::widgets::editor::{Diagnostic, Editor, Severity};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
-use crate::workbench::{Pane, Panes, use_panes};
 
 /// The pause in typing after which the code is checked for errors.
 const CHECK_DELAY_MS: u32 = 700;
@@ -45,7 +44,8 @@ handle! {
 pub struct WorkspaceSignals {
     pub run: CurrentRun,
     pub playback: Playback,
-    pub panes: Panes,
+    /// Whether a phone shows the editor instead of the stage.
+    pub shows_code: RwSignal<bool>,
     pub restrictions: Restrictions,
     pub player: RunPlayer,
     pub editor: Editor,
@@ -85,7 +85,7 @@ impl Workspace {
         let workspace = Workspace::from_signals(WorkspaceSignals {
             run: use_run(),
             playback,
-            panes: use_panes(),
+            shows_code: RwSignal::new(true),
             restrictions: use_restrictions(),
             player: RunPlayer::new(),
             editor: Editor::new(work.draft.as_ref().unwrap_or(&exercise.starter)),
@@ -108,7 +108,7 @@ impl Workspace {
             false => vec![],
         });
         effect(move |_| workspace.editor.highlights.set(highlights.get()));
-        // Neither playback nor the workbench is of any use without the stage.
+        // Neither playback nor the side panel is of any use without the stage.
         effect(move |_| {
             if playback.is_playing() {
                 workspace.uncover_stage();
@@ -116,6 +116,7 @@ impl Workspace {
         });
         effect(move |_| {
             if mode.shows_details() {
+                workspace.shows_code.set(false);
                 workspace.uncover_stage();
             }
         });
@@ -221,7 +222,7 @@ impl Workspace {
                 self.player.open(&run);
                 then();
             } else {
-                self.panes.visible.set(Pane::Lesson);
+                self.shows_code.set(true);
             }
         });
     }
@@ -313,7 +314,7 @@ impl Workspace {
         }
         self.judging.set(Judging::Done(Rc::new(report), source));
         self.uncover_stage();
-        self.panes.visible.set(Pane::Stage);
+        self.shows_code.set(false);
     }
 
     /// Closes any panel but the question about shared code, which needs an answer.
@@ -331,7 +332,7 @@ impl Workspace {
             self.playback.pause();
         }
         self.panel.set(panel);
-        self.panes.visible.set(Pane::Stage);
+        self.shows_code.set(false);
     }
 
     /// Closes the panel from a control inside it, which takes the focus with it.

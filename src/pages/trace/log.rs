@@ -10,6 +10,7 @@ use leptos::html::Div;
 use super::{PageState, test_run};
 use crate::session::{Navigator, Selection, Target, use_navigator, use_run, use_selection};
 use crate::ui::*;
+use crate::workbench::LogPanel;
 use crate::workbench::inspector::visible_rows;
 use crate::workbench::spacetime::{Diagram, RunKind};
 
@@ -56,7 +57,7 @@ pub fn view(page: PageState, summary: String, test: Option<Rc<TestRun>>) -> View
     let panes = view! {
         <div class="import-log" class:test-run={kind == RunKind::Recording}>
             <Diagram kind/>
-            {event_list(matches)}
+            <LogPanel lines=Rc::new(move || event_list(matches))/>
         </div>
     };
     match test {

@@ -14,7 +14,7 @@ pub struct Tabs {
     /// The prefix of the tabs' element IDs. The panel's ID must be `{prefix}-panel`.
     pub prefix: &'static str,
     /// The tab labels.
-    pub names: Vec<&'static str>,
+    pub names: Vec<String>,
     /// The index of the selected tab.
     pub selected: Signal<usize>,
     pub on_select: Callback<usize>,
@@ -34,7 +34,7 @@ impl Tabs {
             on_select.run(next);
             focus_on(&format!("#{}", id(prefix, next)));
         };
-        let tab = move |(index, name): (usize, &'static str)| {
+        let tab = move |(index, name): (usize, String)| {
             let is_selected = Memo::new(move |_| selected.get() == index);
             view! {
                 <button

@@ -2,7 +2,7 @@
 
 use faultline_check::{Bounds, default_requests};
 use faultline_i18n::{msg, tr, translate};
-use faultline_sim::{AnyWorld, link};
+use faultline_sim::{AnyWorld, Timeline, link};
 
 use crate::platform::worker::SearchRequest;
 use crate::session::CurrentRun;
@@ -70,6 +70,21 @@ impl Budgets {
         ]
     }
 
+    /// Returns the budgets that "Find a failure" tries in turn. Each takes about a second, and they trade timeouts
+    /// for requests, since a protocol is driven mostly by one or the other.
+    pub fn for_failures() -> [Budgets; 6] {
+        // Timeouts, drops, duplicates, restarts, crashes, requests, depth, states.
+        let rounds = [
+            [2, 0, 0, 1, 0, 0, 40, 10_000],
+            [0, 0, 0, 1, 0, 2, 40, 60_000],
+            [2, 0, 0, 0, 0, 1, 40, 60_000],
+            [1, 0, 0, 1, 0, 1, 40, 60_000],
+            [0, 0, 0, 0, 0, 4, 40, 60_000],
+            [2, 1, 1, 1, 1, 3, 40, 60_000],
+        ];
+        rounds.map(|values| Budgets { values, faults: 1, ordered_timers: false })
+    }
+
     /// Restricts the search to runs of fewer than `steps` steps.
     pub fn shorter_than(mut self, steps: u32) -> Budgets {
         self.values[DEPTH_INDEX] = self.values[DEPTH_INDEX].min(steps.saturating_sub(1));
@@ -113,15 +128,23 @@ impl Budgets {
         property: Option<String>,
         from_cursor: bool,
     ) -> Option<SearchRequest> {
-        run.with_timeline(|timeline| {
-            let mut run = timeline.to_run();
-            if !from_cursor {
-                run.cursor = 0;
-            }
-            run.truncate_at_cursor();
-            let bounds = self.bounds(timeline.world());
-            SearchRequest { run: link::encode(&run), property, bounds, memory: MAX_MEMORY_MIB }
-        })
+        run.with_timeline(|timeline| self.request_for(timeline, property, from_cursor))
+    }
+
+    /// Builds a request to search `timeline` from its cursor or its start.
+    pub fn request_for(
+        self,
+        timeline: &Timeline,
+        property: Option<String>,
+        from_cursor: bool,
+    ) -> SearchRequest {
+        let mut run = timeline.to_run();
+        if !from_cursor {
+            run.cursor = 0;
+        }
+        run.truncate_at_cursor();
+        let bounds = self.bounds(timeline.world());
+        SearchRequest { run: link::encode(&run), property, bounds, memory: MAX_MEMORY_MIB }
     }
 }
 

@@ -8,7 +8,27 @@ use crate::platform::worker::SearchStats;
 use crate::session::use_run;
 use crate::ui::*;
 
-/// Renders the search form and the progress of the running search.
+/// Renders the button that searches without asking for bounds, and the progress of any running search.
+#[component]
+pub fn FindFailure() -> impl IntoView {
+    let search_panel = expect_context::<SearchPanel>();
+    let is_searching = Memo::new(move |_| search_panel.is_searching());
+    let has_results = move || !search_panel.outcomes.read().is_empty();
+    let on_click = move |_| {
+        if is_searching.get_untracked() { search_panel.cancel() } else { search_panel.find_failure() }
+    };
+    view! {
+        <p class="panel-lead" hidden=has_results>
+            {tr!("The model checker tries every order of messages, timeouts and crashes on a small cluster, looking for a run that violates a property.")}
+        </p>
+        <button type="button" class="btn search-submit" id="find-failure" class:p=move || !is_searching.get() && !has_results() on:click=on_click>
+            {move || if is_searching.get() { tr!("Cancel") } else { tr!("Find a failure") }}
+        </button>
+        {move || render_progress(search_panel.status.get())}
+    }
+}
+
+/// Renders the folded form for a search of the current run, within bounds that the user chooses.
 #[component]
 pub fn SearchForm() -> impl IntoView {
     let (run, search_panel) = (use_run(), expect_context::<SearchPanel>());
@@ -31,13 +51,9 @@ pub fn SearchForm() -> impl IntoView {
         .iter()
         .enumerate()
         .map(|(index, budget)| render_budget_field(search_panel, index, budget, error));
-    let searching = Signal::derive(move || search_panel.is_searching());
-    let on_click = move |_| {
-        if searching.get_untracked() { search_panel.cancel() } else { search_panel.search() }
-    };
     view! {
-        <section class="check-part" aria-labelledby="find-heading">
-            <h2 id="find-heading">{tr!("Search for a violation")}</h2>
+        <details class="fold">
+            <summary>{tr!("Search with your own bounds")}</summary>
             <p class="panel-lead">{tr!("Explores every possible order of events within these bounds.")}</p>
             <div class="search-row">
                 <label for="find-property">{tr!("Property to check")}</label>
@@ -69,11 +85,10 @@ pub fn SearchForm() -> impl IntoView {
                 {move || (server_count.get() > 3).then(|| tr!("{count} servers have far more states than 3, and 3 are enough to expose most bugs.", count = server_count.get()) + " ")}
                 {tr!("The search also stops if it uses {limit} MiB of memory.", limit = MAX_MEMORY_MIB)}
             </p>
-            <button type="button" class="btn search-submit" class:p=move || !searching.get() disabled=move || !error.with(String::is_empty) on:click=on_click>
-                {move || if searching.get() { tr!("Cancel") } else { tr!("Search") }}
+            <button type="button" class="btn p search-submit" disabled=move || !error.with(String::is_empty) on:click=move |_| search_panel.search()>
+                {tr!("Search")}
             </button>
-            {move || render_progress(search_panel.status.get())}
-        </section>
+        </details>
     }
 }
 
@@ -107,7 +122,7 @@ fn render_progress(status: SearchStatus) -> View {
         SearchStatus::Failed(message) => {
             view! { <p class="error" role="alert">{tr!("{error}. Your run is unaffected, so you can search again.", error = message)}</p> }
         }
-        SearchStatus::Searching(stats) => {
+        SearchStatus::Searching(stage, stats) => {
             let warning = stats.forecast.map(|forecast| {
                 let (whole, tenth) = (forecast.growth_tenths / 10, forecast.growth_tenths % 10);
                 tr!(
@@ -120,6 +135,7 @@ fn render_progress(status: SearchStatus) -> View {
             view! {
                 <div class="search-progress">
                     <progress aria-label=tr!("Searching")></progress>
+                    <b>{stage}</b>
                     <span>{format_stats(&stats)}</span>
                     {warning.map(|warning| view! { <p class="search-warning">{warning}</p> })}
                 </div>

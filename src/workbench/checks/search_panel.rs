@@ -1,22 +1,31 @@
 //! The state of the counterexample search, including past results. It persists while the panel is closed.
 
+use std::rc::Rc;
+use std::time::Duration;
+
 use faultline_catalog as catalog;
 use faultline_model::KnobKind;
-use faultline_sim::link;
+use faultline_sim::{Scenario, Timeline, link};
 
 use super::budget::Budgets;
-use crate::platform::worker::{self, SearchEnd, SearchProgress, SearchReport, SearchStats, WorkerTask};
-use crate::session::{CurrentRun, RunEditor, SessionError, use_editor, use_run};
+use crate::platform::worker::{
+    self, SearchEnd, SearchProgress, SearchReport, SearchRequest, SearchStats, WorkerTask,
+};
+use crate::session::{
+    CurrentRun, Navigator, Playback, RunEditor, SessionError, use_editor, use_navigator, use_playback,
+    use_run,
+};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
+use crate::workbench::settings::current_value;
 
 /// The status of the search.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SearchStatus {
     /// No search is running.
     Idle,
-    /// A search is running, with these statistics so far.
-    Searching(SearchStats),
+    /// A search is running, with this configuration and these statistics so far.
+    Searching(String, SearchStats),
     /// The search failed with this error message.
     Failed(String),
 }
@@ -26,21 +35,48 @@ pub enum SearchStatus {
 pub struct Outcome {
     /// A sequence number, starting at 1.
     pub number: u32,
-    /// A description of the property that was checked.
-    pub goal: String,
-    /// A summary of the configuration, such as "persist-vote off, 3 servers, from event 12".
+    /// A sentence that names the property, the rules that were off, the cluster size and the starting point.
     pub config: String,
     /// The result of the search.
     pub result: SearchReport,
 }
 
+/// One search in a series, which ends at the first counterexample.
+struct Attempt {
+    request: SearchRequest,
+    /// A summary such as "persist-vote off, 3 servers, from event 12".
+    config: String,
+}
+
+impl Attempt {
+    fn new(timeline: &Timeline, budgets: Budgets, property: Option<String>, from_cursor: bool) -> Attempt {
+        let mut parts: Vec<String> =
+            disabled_rules(timeline).into_iter().map(|rule| tr!("{rule} off")).collect();
+        if parts.is_empty() {
+            parts.push(tr!("all rules on").to_owned());
+        }
+        parts.push(trn!("{n} server", "{n} servers", timeline.scenario().nodes));
+        parts.push(match timeline.cursor() {
+            cursor if from_cursor && cursor > 0 => tr!("from event {event}", event = cursor),
+            _ => tr!("from the start").to_owned(),
+        });
+        Attempt { request: budgets.request_for(timeline, property, from_cursor), config: parts.join(", ") }
+    }
+}
+
 const MAX_OUTCOMES: usize = 8;
+/// The size of the cluster that "Find a failure" searches. It's the smallest with a majority and a minority.
+const SMALL_CLUSTER: u16 = 3;
+/// The time for which each event of a counterexample is shown. A search's run takes no virtual time.
+const WATCH_INTERVAL: Duration = Duration::from_millis(1_100);
 
 /// A handle to the page's search state.
 #[derive(Clone, Copy)]
 pub struct SearchPanel {
     run: CurrentRun,
     editor: RunEditor,
+    navigator: Navigator,
+    playback: Playback,
     /// The search bounds.
     pub budgets: RwSignal<Budgets>,
     /// The property to check, or an empty string for all invariants.
@@ -51,6 +87,8 @@ pub struct SearchPanel {
     pub status: RwSignal<SearchStatus>,
     /// Completed searches, newest first.
     pub outcomes: RwSignal<Vec<Outcome>>,
+    /// The number of times that a counterexample has been opened, which ends the playback of the one before.
+    open_count: StoredValue<u32>,
     task: StoredValue<Option<WorkerTask>>,
 }
 
@@ -59,11 +97,14 @@ pub fn provide() {
     provide_context(SearchPanel {
         run: use_run(),
         editor: use_editor(),
+        navigator: use_navigator(),
+        playback: use_playback(),
         budgets: RwSignal::new(Budgets::default()),
         property: RwSignal::new(String::new()),
         from_cursor: RwSignal::new(false),
         status: RwSignal::new(SearchStatus::Idle),
         outcomes: RwSignal::new(vec![]),
+        open_count: StoredValue::new(0),
         task: StoredValue::new(None),
     });
 }
@@ -71,35 +112,63 @@ pub fn provide() {
 impl SearchPanel {
     /// Returns `true` if a search is running. This read is tracked.
     pub fn is_searching(self) -> bool {
-        self.status.with(|status| matches!(status, SearchStatus::Searching(_)))
+        self.status.with(|status| matches!(status, SearchStatus::Searching(..)))
     }
 
-    /// Starts a search.
+    /// Searches the current run within the form's bounds.
     pub fn search(self) {
-        let (property, from_cursor) = (self.property.get_untracked(), self.from_cursor.get_untracked());
-        let target = (!property.is_empty()).then_some(property);
-        let (goal, config) =
-            untrack(|| (self.describe_goal(target.as_deref()), self.describe_config(from_cursor)));
-        let budgets = self.budgets.get_untracked();
-        let Some(request) = untrack(|| budgets.to_request(self.run, target, from_cursor)) else { return };
-        self.status.set(SearchStatus::Searching(SearchStats::default()));
+        let property = Some(self.property.get_untracked()).filter(|property| !property.is_empty());
+        let (budgets, from_cursor) = (self.budgets.get_untracked(), self.from_cursor.get_untracked());
+        self.start(|timeline| vec![Attempt::new(timeline, budgets, property, from_cursor)]);
+    }
+
+    /// Searches a small cluster with the current run's settings, within a series of bounds.
+    pub fn find_failure(self) {
+        self.playback.pause();
+        self.start(|timeline| {
+            let small = small_cluster(timeline);
+            let attempt = |budgets| Attempt::new(small.as_ref().unwrap_or(timeline), budgets, None, false);
+            Budgets::for_failures().map(attempt).into()
+        });
+    }
+
+    fn start(self, plan: impl FnOnce(&Timeline) -> Vec<Attempt>) {
+        let Some(attempts) = untrack(|| self.run.with_timeline(plan)) else { return };
         announce(tr!("Searching"));
+        self.attempt(attempts.into(), 0);
+        // That button has become Cancel, and the progress is below it.
+        request_animation_frame(|| _ = focus_on("#find-failure"));
+    }
+
+    /// Runs the attempt at `index`, and then the next unless it finds a counterexample.
+    fn attempt(self, attempts: Rc<[Attempt]>, index: usize) {
+        let (request, config, count) =
+            (attempts[index].request.clone(), &attempts[index].config, attempts.len());
+        let goal = untrack(|| self.describe_goal(request.property.as_deref()));
+        let stage = tr!("Search {number} of {count}: {config}", number = index + 1);
+        let config = tr!("Checked: {goal} ({config}).");
+        let show = move |stats: SearchStats| {
+            // The advice to tighten the bounds is only for someone who chose them.
+            let forecast = stats.forecast.filter(|_| count == 1);
+            self.status.set(SearchStatus::Searching(stage.clone(), SearchStats { forecast, ..stats }));
+        };
+        show(SearchStats::default());
         let task = worker::start_search(request, move |progress| match progress {
             SearchProgress::Ready => {}
-            SearchProgress::Progress(stats) => self.status.set(SearchStatus::Searching(stats)),
+            SearchProgress::Progress(stats) => show(stats),
             SearchProgress::Failed(message) => {
                 announce(&message);
                 self.status.set(SearchStatus::Failed(message));
                 self.release_task();
             }
+            SearchProgress::Done(result) if result.finding.is_none() && index + 1 < count => {
+                let attempts = attempts.clone();
+                // Deferred, because the next attempt drops the task whose callback is running.
+                leptos::task::spawn_local(async move { self.attempt(attempts, index + 1) });
+            }
             SearchProgress::Done(result) => {
                 self.status.set(SearchStatus::Idle);
-                self.record_outcome(Outcome {
-                    number: 0,
-                    goal: goal.clone(),
-                    config: config.clone(),
-                    result: *result,
-                });
+                self.record_outcome(Outcome { number: 0, config: config.clone(), result: *result });
                 self.release_task();
             }
         });
@@ -133,7 +202,7 @@ impl SearchPanel {
         });
     }
 
-    /// Opens a counterexample just before its last event, or at the state where the search started.
+    /// Opens a counterexample just before its last event, or plays it from the state where the search started.
     pub fn open_counterexample(self, number: u32, from_start: bool) {
         let counterexample = self.outcomes.with_untracked(|outcomes| {
             let outcome = outcomes.iter().find(|outcome| outcome.number == number)?;
@@ -148,49 +217,63 @@ impl SearchPanel {
                 }
                 self.editor.open_as_branch(&run, counterexample.base)
             });
+        self.open_count.update_value(|count| *count += 1);
         match result {
             Err(SessionError(message)) => notify(Severity::Warning, message),
-            Ok(is_branch) => announce(match (is_branch, from_start) {
-                (true, true) => tr!("Opened on a new branch. Step through it."),
-                (true, false) => tr!("Opened on a new branch. The next event causes the violation."),
-                (false, true) => tr!("Opened as a new run. Step through it."),
-                (false, false) => tr!("Opened as a new run. The next event causes the violation."),
-            }),
+            Ok(_) if from_start => self.watch(counterexample.base, untrack(|| self.run.len())),
+            Ok(true) => announce(tr!("Opened on a new branch. The next event causes the violation.")),
+            Ok(false) => announce(tr!("Opened as a new run. The next event causes the violation.")),
         }
     }
 
-    fn describe_goal(self, property: Option<&str>) -> String {
+    /// Steps from `cursor` to `end` at a pace that can be followed, until the user moves the cursor or acts.
+    fn watch(self, cursor: u32, end: u32) {
+        let open_count = self.open_count.get_value();
+        let step = move || {
+            let is_undisturbed = self.open_count.try_get_value() == Some(open_count)
+                && (self.run.cursor(), self.run.len()) == (cursor, end)
+                && !self.playback.is_playing();
+            if is_undisturbed && cursor < end && self.navigator.step() {
+                self.watch(cursor + 1, end);
+            }
+        };
+        set_timeout(move || untrack(step), WATCH_INTERVAL);
+    }
+
+    /// Returns the sentence of a property, or a phrase for all of them.
+    pub fn describe_goal(self, property: Option<&str>) -> String {
         let Some(property) = property else { return tr!("any invariant").to_owned() };
         let view = self.run.view();
         let verdict = view.verdicts.iter().find(|verdict| verdict.property == property);
         verdict.map_or(property, |verdict| translate(&verdict.sentence)).to_owned()
     }
-
-    fn describe_config(self, from_cursor: bool) -> String {
-        let Some(scenario) = self.run.scenario() else { return String::new() };
-        let mut parts: Vec<String> =
-            disabled_rules(self.run).into_iter().map(|rule| tr!("{rule} off")).collect();
-        if parts.is_empty() {
-            parts.push(tr!("all rules on").to_owned());
-        }
-        parts.push(trn!("{n} server", "{n} servers", scenario.nodes));
-        parts.push(match self.run.cursor() {
-            cursor if from_cursor && cursor > 0 => tr!("from event {event}", event = cursor),
-            _ => tr!("from the start").to_owned(),
-        });
-        parts.join(", ")
-    }
 }
 
-/// Returns the names of the rules that are disabled in the current run. This read is tracked.
-pub fn disabled_rules(run: CurrentRun) -> Vec<String> {
-    let Some(scenario) = run.scenario() else { return vec![] };
-    let knobs = catalog::describe(&scenario.protocol).map(|info| info.knobs).unwrap_or_default();
-    let is_rule = |name: &str| {
-        knobs.iter().any(|knob| knob.knob.name == name && matches!(knob.knob.kind, KnobKind::Rule { .. }))
-    };
-    let disabled = scenario.overrides.into_iter().filter(|(name, value)| value == "off" && is_rule(name));
-    disabled.map(|(name, _)| name).collect()
+/// Returns the names of the rules that are off at the cursor.
+fn disabled_rules(timeline: &Timeline) -> Vec<&'static str> {
+    let knobs = catalog::describe(&timeline.scenario().protocol).map(|info| info.knobs).unwrap_or_default();
+    let rules = knobs
+        .iter()
+        .filter(|info| matches!(info.knob.kind, KnobKind::Rule { .. }))
+        .map(|info| info.knob.name);
+    rules.filter(|rule| current_value(timeline, rule).is_some_and(|value| value == "off")).collect()
+}
+
+/// Returns a new run with the same rules off, and with at most [`SMALL_CLUSTER`] servers if the protocol allows it.
+/// Settings that need a larger cluster give way to the defaults.
+fn small_cluster(timeline: &Timeline) -> Option<Timeline> {
+    let own = timeline.scenario();
+    let rules: Vec<_> =
+        disabled_rules(timeline).iter().map(|&rule| (rule.to_owned(), "off".to_owned())).collect();
+    let mut settings = own.overrides.clone();
+    settings.extend(rules.iter().filter(|rule| !own.overrides.contains(rule)).cloned());
+    let small = if own.nodes == 0 { SMALL_CLUSTER } else { own.nodes.min(SMALL_CLUSTER) };
+    [(small, &settings), (small, &rules), (own.nodes, &settings)].into_iter().find_map(
+        |(nodes, overrides)| {
+            let scenario = Scenario { nodes, overrides: overrides.clone(), ..own.clone() };
+            catalog::build(&scenario).ok().map(|world| Timeline::new(scenario, world))
+        },
+    )
 }
 
 /// Summarizes a search result.

@@ -213,7 +213,7 @@ fn draw(pair: &BranchPair, frame: &Frame, width: f64, height: f64) -> View {
     };
     view! {
         {diagrams.collect_view()}
-        {[0.06, 0.26, 0.46, 0.66].map(label).into_iter().collect_view()}
+        {[0.15, 0.5, 0.85].map(label).into_iter().collect_view()}
     }
 }
 

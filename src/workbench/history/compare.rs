@@ -7,10 +7,13 @@ use faultline_scene::Names;
 use faultline_sim::{BranchView, Comparison, NodeView, Timeline, VerdictView};
 
 use super::branch_diagrams::{BranchPair, render_diagrams};
-use crate::session::{use_run, use_selection};
+use crate::session::{use_playback, use_run, use_selection};
 use crate::ui::*;
 use crate::workbench::spacetime::DiagramModel;
 use crate::workbench::transport::fork_origin;
+
+/// The least time between two comparisons during playback. Each reads both branches from start to end.
+const REFRESH_INTERVAL_MS: f64 = 1_000.0;
 
 /// The comparison of two branches, formatted for display.
 #[derive(Clone, Debug, PartialEq)]
@@ -31,14 +34,22 @@ struct Row {
 #[component]
 pub fn Compare() -> impl IntoView {
     let (run, selection) = (use_run(), use_selection());
+    let playback = use_playback();
+    let refreshed = Memo::new(move |last: Option<&(u64, f64)>| {
+        let (revision, now) = (run.events_revision(), js_sys::Date::now());
+        let is_fresh = |&(seen, at): &(u64, f64)| {
+            seen == revision || playback.is_playing() && now - at < REFRESH_INTERVAL_MS
+        };
+        last.copied().filter(is_fresh).unwrap_or((revision, now))
+    });
     let branches = Memo::new(move |_| {
-        run.events_revision();
+        refreshed.get();
         untrack(|| run.branches())
     });
     let pair =
         Memo::new(move |_| branches.with(|branches| branches_to_compare(branches, selection.compared())));
     let results = Memo::new(move |_| {
-        run.events_revision();
+        refreshed.get();
         let (a, b) = pair.get()?;
         untrack(|| run.with_timeline(|timeline| compare_branches(timeline, &run.names(), a, b)))
     });
@@ -46,7 +57,8 @@ pub fn Compare() -> impl IntoView {
     let diagrams = move || {
         let (results, pair) = (results.get()?, pair.get()?);
         let build = |timeline: &Timeline| {
-            model.with(|model| Arc::new(BranchPair::new(timeline, model, pair, &results.comparison)))
+            model
+                .with_untracked(|model| Arc::new(BranchPair::new(timeline, model, pair, &results.comparison)))
         };
         untrack(|| run.with_timeline(build))
     };
@@ -63,10 +75,8 @@ pub fn Compare() -> impl IntoView {
                     {branch_menu(branches, pair, "B", 1)}
                     <p class="history-status" role="status">{move || results.get().map(|results| results.comparison.summary)}</p>
                 </div>
-                <div class="compare-body">
-                    {move || diagrams().map(render_diagrams)}
-                    {move || results.get().map(table)}
-                </div>
+                {move || results.get().map(table)}
+                {move || diagrams().map(render_diagrams)}
             </div>
         },
     }

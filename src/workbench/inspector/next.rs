@@ -5,17 +5,18 @@ use faultline_sim::NextView;
 
 use crate::session::{Target, use_editor, use_playback, use_run, use_selection};
 use crate::ui::*;
+use crate::workbench::settings::use_is_locked;
 
 /// The maximum number of pending events listed.
 const MAX_LISTED: usize = 20;
 
 /// A collapsed list of the events that are pending at `node`, soonest first.
 #[component]
-pub fn Next(node: Memo<Option<NodeId>>) -> impl IntoView {
+pub fn Next(node: NodeId) -> impl IntoView {
     let run = use_run();
     let list = move || {
         let view = run.view();
-        let pending = view.next.iter().filter(|next| Some(next.node.node) == node.get()).take(MAX_LISTED);
+        let pending = view.next.iter().filter(|next| next.node.node == node).take(MAX_LISTED);
         let items: Vec<View> =
             pending.map(|next| item(next, format::time_until(next.due, view.time))).collect();
         match items.is_empty() {
@@ -23,7 +24,7 @@ pub fn Next(node: Memo<Option<NodeId>>) -> impl IntoView {
             false => view! { <ol class="next">{items}</ol> },
         }
     };
-    view! { <details class="as-table"><summary>{tr!("Next on this node")}</summary>{list}</details> }
+    view! { <details class="fold"><summary>{tr!("Next on this node")}</summary>{list}</details> }
 }
 
 fn item(next: &NextView, due: String) -> View {
@@ -43,7 +44,7 @@ fn item(next: &NextView, due: String) -> View {
             on:mouseleave=move |_| selection.highlight(None)
         >
             <span class="next-text">{text}<span class="next-due">{due}</span></span>
-            <button type="button" class="chip" aria-label=name on:click=run>{tr!("Run now")}</button>
+            <button type="button" class="chip" disabled=use_is_locked() aria-label=name on:click=run>{tr!("Run now")}</button>
         </li>
     }
 }

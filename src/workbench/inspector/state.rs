@@ -1,10 +1,12 @@
-//! The State tab: a node's state with the last event's changes highlighted, and the selected message's fields.
+//! The State tab: the fields and actions of the selected node, message or link.
 
 use faultline_model::{NodeId, Time, format};
-use faultline_sim::{Narration, NodeView, OutlineRow, Row, Status, TextRun, rows};
+use faultline_sim::{NodeView, OutlineRow, Row, Status, TextRun};
 
+use super::message::Message;
 use super::next::Next;
-use crate::session::{CurrentRun, Selection, Target, use_run, use_selection};
+use crate::session::{CurrentRun, Target, use_playback, use_run, use_selection};
+use crate::stage::Actions;
 use crate::ui::*;
 
 /// With more nodes than this, the node picker uses a drop-down instead of buttons.
@@ -14,21 +16,34 @@ const MAX_BUTTONS: usize = 9;
 #[component]
 pub fn State() -> impl IntoView {
     let (run, selection) = (use_run(), use_selection());
-    let displayed = Memo::new(move |_| displayed_node(run, selection));
+    let playback = use_playback();
+    let target = Memo::new(move |shown: Option<&Option<Target>>| match (selection.selected(), shown) {
+        (Some(Target::Event(event)), _) => {
+            run.event(event).map(|event| event.msg_id.map_or(Target::Node(event.node), Target::Msg))
+        }
+        (Some(target), _) => Some(target),
+        // During playback, the last active node changes too fast to read.
+        (None, Some(Some(Target::Node(node)))) if playback.is_playing() && run.node(*node).is_some() => {
+            Some(Target::Node(*node))
+        }
+        (None, _) => last_active_node(run).map(Target::Node),
+    });
+    let displayed = Memo::new(move |_| match target.get() {
+        Some(Target::Node(node)) => Some(node),
+        _ => None,
+    });
     let toggled = RwSignal::new(Vec::<String>::new());
-    view! {
-        {move || selected_message().or_else(|| run.narrate(run.cursor()).map(narration_card))}
-        <NodePicker displayed/>
-        {move || displayed.get().map(|node| view! { <Table node toggled/> })}
-        <Next node=displayed/>
-    }
+    let details = move || match target.get()? {
+        Target::Node(node) => Some(view! { <Table node toggled/><Next node/> }),
+        Target::Msg(id) => Some(view! { <Message id/> }),
+        Target::Link(from, to) => Some(view! { <Link from to/> }),
+        Target::Event(_) | Target::Kind(_) => None,
+    };
+    view! { <NodePicker displayed/>{details} }
 }
 
-/// Returns the selected node, falling back to the node of the most recent event and then the first node.
-fn displayed_node(run: CurrentRun, selection: Selection) -> Option<NodeId> {
-    if let Some(Target::Node(node)) = selection.selected() {
-        return Some(node);
-    }
+/// Returns the node of the most recent event, or else the first node.
+fn last_active_node(run: CurrentRun) -> Option<NodeId> {
     let last = run.with_timeline(|timeline| {
         timeline
             .events()
@@ -110,9 +125,9 @@ fn Table(
         }
         rows
     });
-    let pinned = move || matches!(selection.selected(), Some(Target::Node(_)));
     let heading = move || {
-        let view = run.node(node)?;
+        // The stage's view has the lesson's word for the role.
+        let view = run.with_timeline(|timeline| timeline.world().node(node))??;
         let status = match view.status {
             Status::Up => None,
             Status::Busy => Some(tr!("busy")),
@@ -124,17 +139,13 @@ fn Table(
             <h2 class="node-name">
                 {run.name(&view.id)}<span class="node-role">{translate(&view.role).to_owned()}</span>
                 {status.map(|status| view! { <span class="node-health">{status}</span> })}
-                <span class="node-note">{move || match (pinned(), run.cursor()) {
-                    (true, _) => tr!("selected"),
-                    (false, 0) => "",
-                    (false, _) => tr!("last active"),
-                }}</span>
             </h2>
         })
     };
     let paths = move || table_rows.with(|rows| rows.iter().map(|row| row.path.clone()).collect::<Vec<_>>());
     view! {
         {heading}
+        <Actions target=Target::Node(node)/>
         <table class="state">
             <tbody><For each=paths key=Clone::clone let(path)>{table_row(table_rows, path, toggled)}</For></tbody>
         </table>
@@ -223,26 +234,35 @@ pub fn value(runs: Vec<TextRun>) -> View {
     runs.into_iter().map(render).collect_view()
 }
 
-/// Renders an event's description, with the rule that it followed and the rule's source.
-pub fn narration_card(Narration { headline, reason, source, .. }: Narration) -> View {
-    view! { <div class="why"><b>{headline}</b>{reason}" "<cite>{source}</cite></div> }
-}
-
-/// Renders the fields of the selected message, if it's still in flight.
-fn selected_message() -> Option<View> {
-    let (run, selection) = (use_run(), use_selection());
-    let Some(Target::Msg(id)) = selection.selected() else { return None };
-    let view = run.view();
-    let message = view.in_flight.iter().find(|message| message.msg_id == id)?;
-    let payload = run.with_timeline(|timeline| timeline.world().payload(id))??;
-    let cast = run.names().rename(&run.cast());
-    let (from, to) = (cast.name(message.from.node), cast.name(message.to.node));
-    let field = |row: Row| view! { <tr><th scope="row">{row.label}</th><td>{value(row.runs)}</td></tr> };
-    let fields = rows(None, &payload, &cast).into_iter().map(field).collect_view();
-    Some(view! {
-        <div class="why">
-            <b>{tr!("{kind} from {from} to {to}", kind = message.kind)}</b>
-            <table class="state"><tbody>{fields}</tbody></table>
-        </div>
-    })
+/// The settings and actions of a directed link.
+#[component]
+fn Link(from: NodeId, to: NodeId) -> impl IntoView {
+    let run = use_run();
+    let name = move |node| untrack(|| run.name(run.cast().name(node)));
+    let fields = Memo::new(move |_| {
+        let view = run.with_timeline(|timeline| timeline.world().stage_view())?;
+        let link = view.links.iter().find(|link| (link.from.node, link.to.node) == (from, to))?.clone();
+        let messages = view.in_flight.iter().filter(|it| (it.from.node, it.to.node) == (from, to));
+        let status = match (link.cut, link.held) {
+            (true, _) => tr!("cut"),
+            (_, true) => tr!("held"),
+            _ => tr!("working"),
+        };
+        Some([
+            (tr!("status"), Some(status.to_owned())),
+            (tr!("in flight"), Some(messages.count().to_string())),
+            (tr!("loss"), link.loss),
+            (tr!("duplication"), link.duplication),
+            (tr!("latency"), link.latency),
+            (tr!("bandwidth"), link.bandwidth),
+        ])
+    });
+    let row = |(label, text): (&'static str, Option<String>)| {
+        view! { <tr><th scope="row">{label}</th><td>{text.unwrap_or_else(|| tr!("network default").to_owned())}</td></tr> }
+    };
+    view! {
+        <h2 class="node-name">{tr!("Link from {from} to {to}", from = name(from), to = name(to))}</h2>
+        <Actions target=Target::Link(from, to)/>
+        <table class="state"><tbody>{move || fields.get().map(|fields| fields.map(row))}</tbody></table>
+    }
 }

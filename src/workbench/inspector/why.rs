@@ -5,11 +5,13 @@ use faultline_model::{NodeId, format};
 use faultline_scene::Names;
 use faultline_sim::{CauseKind, Narration, TextRun, Timeline, cause_chain, effects, rows};
 
-use super::state::{narration_card, value};
-use crate::session::{use_playback, use_run, use_selection};
+use super::message;
+use super::state::value;
+use crate::session::{use_playback, use_run, use_selection, use_stage_setup};
 use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
 use crate::workbench::event_chain::{self, ChainItem};
+use crate::workbench::{PanelView, use_panes};
 
 /// The maximum number of effects listed.
 const MAX_EFFECTS: usize = 40;
@@ -94,10 +96,19 @@ fn changes(timeline: &Timeline, names: &Names, event: u32, node: NodeId) -> Vec<
 
 fn render(event: u32, details: EventDetails) -> View {
     let (playback, selection) = (use_playback(), use_selection());
-    let EventDetails { time, narration, node, causes, changes, effects } = details;
+    let EventDetails { time, narration, node, causes, changes, mut effects } = details;
+    let Narration { headline, reason, source, .. } = narration;
+    let (run, panes) = (use_run(), use_panes());
+    if use_stage_setup().config().refusal.is_some() {
+        effects.retain(|effect| effect.event <= run.cursor());
+    }
+    let describe =
+        |timeline: &Timeline| message::describe(timeline, &run.names(), timeline.event(event)?.msg_id?);
+    let message = untrack(|| run.with_timeline(describe)).flatten();
     let show_list = move |_| {
         selection.select(None);
-        focus_on("#inspector-panel");
+        panes.open(PanelView::Events);
+        request_animation_frame(|| _ = focus_on("#view-panel"));
     };
     let seek = move |_| playback.pause_at(event);
     view! {
@@ -106,7 +117,8 @@ fn render(event: u32, details: EventDetails) -> View {
             <button type="button" class="chip" on:click=seek>{tr!("Go to event {event}")}</button>
         </div>
         <h2 class="why-head" tabindex="-1">{tr!("Event {event}")}<span class="node-note">{time}</span></h2>
-        {narration_card(narration)}
+        <div class="why"><b>{headline}</b>{reason}" "<cite>{source}</cite></div>
+        {message.map(|(heading, fields)| view! { <h3>{heading}</h3>{fields} })}
         {(!changes.is_empty()).then(|| changes_table(&node, changes))}
         {event_chain::list(tr!("Causes"), "why-chain", causes, focus_next_cause)}
         {event_chain::list(tr!("Effects"), "why-effects", effects, focus_next_cause)}

@@ -8,9 +8,22 @@ use faultline_model::Time;
 use faultline_sim::{Causality, Event};
 
 use super::geometry::format_seconds;
+use super::trace::Trace;
 
 /// The distance between adjacent positions on a logical axis, in microseconds.
 pub const STEP_US: u64 = 1_000;
+
+/// The least length of a message on the [`Axis::Sequence`], which leaves room for its label.
+const MESSAGE_US: u64 = 6 * STEP_US;
+/// The space on that axis before an event that isn't the end of a message.
+const PAUSE_US: u64 = 3 * STEP_US;
+
+/// Returns the position on the [`Axis::Sequence`] of the event that follows `trace`. If it's the end of a message,
+/// `sent` is the position of the start.
+pub fn next_in_sequence(trace: &Trace, sent: Option<Time>) -> Time {
+    let end = trace.end().0;
+    Time(sent.map_or(end + PAUSE_US, |sent| (sent.0 + MESSAGE_US).max(end + STEP_US)))
+}
 
 /// The quantity on the horizontal axis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -22,11 +35,13 @@ pub enum Axis {
     EventNumber,
     /// Lamport time. Each event is one step to the right of its latest causal predecessor.
     Logical,
+    /// The order of events, spaced so that messages can be labeled. Heartbeats can be left out.
+    Sequence,
 }
 
 impl Axis {
     /// All axes, in menu order.
-    pub const ALL: [Axis; 3] = [Axis::Time, Axis::EventNumber, Axis::Logical];
+    pub const ALL: [Axis; 4] = [Axis::Sequence, Axis::Time, Axis::EventNumber, Axis::Logical];
 
     /// Returns the name shown in the axis menu.
     pub fn name(self) -> &'static str {
@@ -34,6 +49,7 @@ impl Axis {
             Axis::Time => tr!("Real time"),
             Axis::EventNumber => tr!("Event number"),
             Axis::Logical => tr!("Logical time"),
+            Axis::Sequence => tr!("Sequence"),
         }
     }
 
@@ -42,12 +58,13 @@ impl Axis {
         Event { at: self.position(number, event.at, causality), ..*event }
     }
 
-    /// Returns the position on this axis of event `number`, which happened at time `at`.
+    /// Returns the position on this axis of event `number`, which happened at time `at`. A sequence only
+    /// starts there, and continues with [`next_in_sequence`].
     pub fn position(self, number: u32, at: Time, causality: Option<&Causality>) -> Time {
         let step = |position: u32| Time(u64::from(position) * STEP_US);
         match self {
             Axis::Time => at,
-            Axis::EventNumber => step(number),
+            Axis::EventNumber | Axis::Sequence => step(number),
             Axis::Logical => step(causality.map_or(0, |causality| causality.lamport_timestamp(number))),
         }
     }
@@ -57,15 +74,20 @@ impl Axis {
         match self {
             Axis::Time => format_seconds(at, resolution),
             Axis::EventNumber | Axis::Logical => (at.0 / STEP_US).to_string(),
+            Axis::Sequence => String::new(),
         }
     }
 
     /// Formats a position for use in a sentence, such as "1.42 s" or "event 41".
-    pub fn describe(self, at: Time) -> String {
+    pub fn describe(self, trace: &Trace, at: Time) -> String {
         match self {
             Axis::Time => format_seconds(at, 10_000),
             Axis::EventNumber => tr!("event {number}", number = at.0 / STEP_US),
             Axis::Logical => tr!("logical time {time}", time = at.0 / STEP_US),
+            Axis::Sequence => {
+                let earlier = trace.dots().partition_point(|dot| dot.at < at) as u32;
+                tr!("event {number}", number = trace.start() + earlier + 1)
+            }
         }
     }
 
@@ -80,6 +102,7 @@ impl Axis {
             Axis::Time => None,
             Axis::EventNumber => Some(STEP_US as f64 / 20.0),
             Axis::Logical => Some(STEP_US as f64 / 36.0),
+            Axis::Sequence => Some(STEP_US as f64 / 9.0),
         }
     }
 }

@@ -126,7 +126,7 @@ pub fn captions(trace: &Trace, axis: Axis, names: &[String], (from, to): (Time, 
     let node_name = |node: NodeId| names.get(node.index()).map_or("?", String::as_str);
     let mut captions: Vec<BandCaption> = vec![];
     for (index, band) in visible.iter().enumerate() {
-        let time = axis.describe(band.from);
+        let time = axis.describe(trace, band.from);
         let text = match band.condition {
             Condition::Partition if band.groups.is_empty() => tr!("partition since {time}"),
             Condition::Partition => tr!("partition {groups} since {time}", groups = band.groups),

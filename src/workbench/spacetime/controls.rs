@@ -4,7 +4,7 @@ use super::axis::Axis;
 use super::model::DiagramModel;
 use super::state::{DiagramState, RunKind};
 use crate::session::{Target, use_selection};
-use crate::ui::widgets::hue_attr;
+use crate::ui::widgets::{Icon, hue_attr};
 use crate::ui::*;
 
 /// The diagram's toolbar.
@@ -24,13 +24,14 @@ pub fn Controls(diagram: DiagramState) -> impl IntoView {
             Some(is_current && if future { highlight.future } else { highlight.past })
         })
     };
+    let is_foldable = diagram.kind == RunKind::Sandbox;
+    let is_unfolded = RwSignal::new(!is_foldable);
     view! {
         <div class="spacetime-bar">
-            {move || match readout(diagram) {
-                Some(readout) => readout,
-                None => view! { <Legend model/> },
-            }}
-            <div class="spacetime-tools">
+            {move || readout(diagram).or_else(|| (!is_foldable).then(|| view! { <Legend model/> }))}
+            <Show when=move || is_foldable && diagram.axis.get() != Axis::Sequence><Legend model/></Show>
+            {is_foldable.then(|| folded_controls(diagram, is_unfolded))}
+            <div class="spacetime-tools" hidden=move || !is_unfolded.get()>
                 {axis_menu(diagram)}
                 <ToolButton name=tr!("Causal past (P)") act=on_current_event(|diagram, event| diagram.toggle_cone(event, false)) pressed=is_cone_shown(false)>
                     <path d="M13 2.5L3 8l10 5.5z"/>
@@ -73,6 +74,25 @@ pub fn Controls(diagram: DiagramState) -> impl IntoView {
     }
 }
 
+/// Renders the switch for heartbeats, and the button that unfolds the other tools.
+fn folded_controls(diagram: DiagramState, is_unfolded: RwSignal<bool>) -> View {
+    let can_hide = move || diagram.axis.get() == Axis::Sequence;
+    view! {
+        <div class="spacetime-options">
+            <label class="switch">
+                <input
+                    type="checkbox" role="switch" disabled=move || !can_hide() prop:checked=move || !can_hide() || diagram.show_heartbeats.get()
+                    on:change=move |event| diagram.show_heartbeats.set(event_target_checked(&event))
+                />
+                {tr!("Heartbeats")}
+            </label>
+            <button type="button" class="btn quiet" aria-expanded=move || is_unfolded.get().to_string() on:click=move |_| is_unfolded.update(|it| *it = !*it)>
+                {Icon::Sliders.view()}{tr!("Diagram tools")}
+            </button>
+        </div>
+    }
+}
+
 fn axis_menu(diagram: DiagramState) -> View {
     let on_change = move |event: leptos::ev::Event| {
         let index: usize = event_target_value(&event).parse().unwrap_or(0);
@@ -81,9 +101,14 @@ fn axis_menu(diagram: DiagramState) -> View {
     let option = move |(index, axis): (usize, Axis)| {
         view! { <option value=index selected=move || diagram.axis.get() == axis>{axis.name()}</option> }
     };
+    let is_offered = |(_, axis): &(usize, Axis)| match axis {
+        Axis::Sequence => diagram.kind == RunKind::Sandbox,
+        Axis::Time => diagram.kind != RunKind::Log,
+        Axis::EventNumber | Axis::Logical => true,
+    };
     view! {
         <select class="axis-choice" aria-label=tr!("Axis") on:change=on_change>
-            {Axis::ALL.into_iter().enumerate().skip(usize::from(diagram.kind == RunKind::Log)).map(option).collect_view()}
+            {Axis::ALL.into_iter().enumerate().filter(is_offered).map(option).collect_view()}
         </select>
     }
 }
@@ -111,8 +136,8 @@ fn readout(diagram: DiagramState) -> Option<View> {
             "{node}: {n} events from {start} to {end}. Click to zoom in.",
             bubble.count,
             node = name.unwrap_or_default(),
-            start = axis.describe(bubble.from),
-            end = axis.describe(bubble.until)
+            start = axis.describe(&diagram.model.read().trace, bubble.from),
+            end = axis.describe(&diagram.model.read().trace, bubble.until)
         );
         return Some(view! { <p class="readout" aria-hidden="true">{text}</p> });
     }

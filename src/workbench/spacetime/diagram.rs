@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use faultline_model::{SortedMap, Time};
-use faultline_sim::InFlightMessage;
 
 use super::axis::{Axis, STEP_US};
 use super::bands::{Areas, BandCaption, BandLabels, areas, captions, place_captions};
@@ -12,19 +11,21 @@ use super::chain;
 use super::controls::Controls;
 use super::drawing::{Drawing, push_capsule, push_line};
 use super::event_buttons::{EventButtons, exceeds_button_limit, focusable_events, target_event_number};
-use super::geometry::{BOTTOM_PX, NETWORK_Y_PX, UNCLIPPED, tick_step};
+use super::geometry::{BOTTOM_PX, NETWORK_Y_PX, UNCLIPPED, format_seconds, tick_step};
 use super::gestures::{
     Drag, on_click, on_focus_out, on_key_down, on_mouse_down, on_pointer_down, on_pointer_move,
     on_pointer_up, on_wheel,
 };
 use super::happened_before::causal_shapes;
-use super::labels::{Note, epoch_notes, gap_notes, local_ticks, loss_notes, message_notes, vector_notes};
+use super::labels::{
+    Note, epoch_notes, gap_notes, local_ticks, loss_notes, message_notes, sequence_notes, vector_notes,
+};
 use super::lanes::{HeaderState, LaneHeaders};
 use super::model::DiagramModel;
 use super::state::{DiagramState, RunKind};
 use super::svg::{AxisTicks, HiddenLabels, Lanes, Names, Strokes};
 use crate::session::Highlights;
-use crate::session::{CurrentRun, use_playback, use_run, use_selection};
+use crate::session::{use_playback, use_run, use_selection};
 use crate::ui::widgets::hue_attr;
 use crate::ui::*;
 
@@ -62,6 +63,10 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
     if diagram.kind == RunKind::Recording {
         scroll_to_current_lane(diagram);
     }
+    let future_clip = move || match diagram.kind == RunKind::Sandbox && diagram.hides_future.get() {
+        true => format!("inset(0 calc(100% - {:.0}px) 0 0)", diagram.now_x() + VIOLATION_RING_PX),
+        false => "none".to_owned(),
+    };
     let headers = HeaderState {
         names: diagram.names,
         layout: diagram.lanes,
@@ -72,7 +77,7 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
         <div
             class="spacetime-plot"
             // A scrollable region must be reachable by keyboard, even before it has event buttons.
-            tabindex=move || model.with(|model| model.trace.len() == 0).then_some("0")
+            tabindex=move || model.with(|model| model.trace.lane_count() == 0).then_some("0")
             class:dragging=move || drag.get().is_some_and(|drag| drag.moved)
             class:picking-path=diagram.picking_path
             node_ref=plot
@@ -108,7 +113,7 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
                     />
                 </svg>
                 <LaneHeaders headers/>
-                <div class="spacetime-window" style:left=move || format!("{}px", gutter.get())>
+                <div class="spacetime-window" style:left=move || format!("{}px", gutter.get()) style:clip-path=future_clip>
                     <ScrollingLayers diagram height clip/>
                     <svg class="layer still" width="100%" height=height>
                         <NowLine diagram/>
@@ -248,7 +253,7 @@ fn button_events(diagram: DiagramState, tab_stop: Memo<u32>) -> Memo<Vec<u32>> {
         if let (Some(events), true) = (previous, diagram.playback.is_playing() && is_dense()) {
             return events.clone();
         }
-        let last_revealed = if diagram.mode.shows_details() { u32::MAX } else { diagram.run.cursor() };
+        let last_revealed = diagram.last_revealed();
         let mut events = frame.with(|frame| {
             model.with(|model| focusable_events(&model.trace, frame, diagram.visible(), tab_stop.get()))
         });
@@ -309,7 +314,17 @@ fn Notes(diagram: DiagramState) -> impl IntoView {
     let vectors = Memo::new(move |_| vector_notes(diagram));
     let epochs = Memo::new(move |_| epoch_notes(diagram));
     let selection = use_selection();
+    let pending = Memo::new(move |_| {
+        let in_flight = |model: &DiagramModel| {
+            diagram.run.view().in_flight.iter().filter_map(|it| model.pending_arrow(it)).collect()
+        };
+        if axis.get() == Axis::Sequence { model.with(in_flight) } else { vec![] }
+    });
     let messages = Memo::new(move |_| {
+        if axis.get() == Axis::Sequence {
+            return model
+                .with(|model| sequence_notes(model, &frame.get(), diagram.visible(), &pending.read()));
+        }
         if diagram.kind != RunKind::Recording {
             return vec![];
         }
@@ -349,17 +364,21 @@ fn InFlight(diagram: DiagramState) -> impl IntoView {
                 .in_flight
                 .iter()
                 .filter(|message| message.msg_id.0 % stride == 0 && !model.trace.has_ended(message.msg_id));
-            let segments = in_flight.map(|message| {
+            let segments = in_flight.filter_map(|message| {
+                if model.axis() == Axis::Sequence {
+                    let (start, end) = frame.endpoints(&model.pending_arrow(message)?);
+                    return Some((hue_attr(message.hue), start, end));
+                }
                 let (from_y, to_y) = (frame.y(message.from.node), frame.y(message.to.node));
                 // A message that will be lost ends at the midpoint, but must look like any other until then.
                 let fraction = if message.will_be_lost { 0.5 } else { 1.0 };
                 let (sent, due) = if real_time {
                     (message.sent_at, message.due)
                 } else {
-                    (logical_send_position(run, model, message), next_step)
+                    (model.position_of(message.cause), next_step)
                 };
                 let end = (frame.x(due), from_y + (to_y - from_y) * fraction);
-                (hue_attr(message.hue), (frame.x(sent), from_y), end)
+                Some((hue_attr(message.hue), (frame.x(sent), from_y), end))
             });
             // Use one element per color, since there may be thousands of arrows that change on every event.
             let mut paths: SortedMap<&'static str, String> = SortedMap::new();
@@ -368,8 +387,11 @@ fn InFlight(diagram: DiagramState) -> impl IntoView {
         };
         model.with(pending_paths)
     });
+    // Time doesn't move the cursor of a sequence, so its messages are drawn whole.
+    let is_whole = move || diagram.axis.get() == Axis::Sequence;
+    let width = move || if is_whole() { diagram.viewport.width() } else { diagram.now_x().max(0.0) };
     view! {
-        <svg x="0" y="0" width=move || diagram.now_x().max(0.0) height=move || diagram.bottom() + 10.0>
+        <svg x="0" y="0" class:pending=is_whole width=width height=move || diagram.bottom() + 10.0>
             <g transform=move || format!("translate({},0)", diagram.shift())>
                 {move || {
                     let render = |(hue, path)| view! { <path class="way flying" data-hue=hue d=path/> };
@@ -380,23 +402,14 @@ fn InFlight(diagram: DiagramState) -> impl IntoView {
     }
 }
 
-/// Returns the logical position of the sender's last event at the time `message` was sent.
-fn logical_send_position(run: CurrentRun, model: &DiagramModel, message: &InFlightMessage) -> Time {
-    let sender = run.with_timeline(|timeline| {
-        let events = timeline.events();
-        let earlier = events.until(events.position_at(message.sent_at)).numbered().rev();
-        let mut simultaneous = earlier.take_while(|(_, event)| event.at == message.sent_at);
-        simultaneous.find(|(_, event)| event.node == message.from.node).map(|(number, _)| number)
-    });
-    let dot = sender.flatten().and_then(|event| model.trace.dot(event));
-    dot.map_or(Time::ZERO, |dot| dot.at)
-}
-
 /// The vertical line that marks the current time.
 #[component]
 fn NowLine(diagram: DiagramState) -> impl IntoView {
     let x = move || diagram.now_x();
     let text = move || {
+        if diagram.axis.get() == Axis::Sequence {
+            return tr!("now {time}", time = format_seconds(diagram.run.view().time, 10_000));
+        }
         let resolution = match diagram.viewport.scale() {
             scale if scale >= 40.0 => 1_000,
             scale if scale >= 4.0 => 100,

@@ -57,7 +57,7 @@ pub fn navigate(trace: &Trace, lanes: &LaneLayout, event: u32, key: &str) -> Opt
         "ArrowLeft" => move_along_lane(trace, event, -1),
         "ArrowUp" => move_across_lanes(trace, lanes, event, -1)?,
         "ArrowDown" => move_across_lanes(trace, lanes, event, 1)?,
-        "PageDown" => event + 1,
+        "PageDown" => trace.first_drawn(event + 1..=trace.len()).unwrap_or(event),
         "PageUp" => event.saturating_sub(1),
         "Home" => 1,
         "End" => trace.len(),

@@ -20,7 +20,7 @@ pub fn event_at(trace: &Trace, frame: &Frame, point: (f64, f64)) -> Option<u32> 
         return None;
     }
     let dot_hits = trace.events_in(from, to).filter_map(|event| {
-        let dot = trace.dot(event).filter(|dot| dot.mark != Mark::Hidden || dot.arrow.is_some())?;
+        let dot = trace.dot(event)?;
         let hidden = dot.mark != Mark::Network && frame.is_folded(dot.node);
         let distance = distance_to_segment(point, frame.position(trace, dot), frame.position(trace, dot));
         (distance <= DOT_HIT_RADIUS_PX && !hidden).then_some((event, distance))

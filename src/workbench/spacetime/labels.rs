@@ -1,10 +1,11 @@
 //! Text annotations: epochs, vector timestamps, message labels, loss reasons and local clock readings.
 
-use faultline_i18n::tr;
+use faultline_i18n::{tr, translate};
 use faultline_model::Time;
 use faultline_scene::Font;
 use faultline_sim::Loss;
 
+use super::axis::Axis;
 use super::drawing::push_line;
 use super::geometry::{Frame, NETWORK_Y_PX, format_seconds};
 use super::model::DiagramModel;
@@ -81,15 +82,14 @@ pub fn vector_notes(diagram: DiagramState) -> Vec<Note> {
 
 /// Returns a label for each visible event that changed a node's term, ballot or logical clock.
 pub fn epoch_notes(diagram: DiagramState) -> Vec<Note> {
-    if diagram.show_vectors.get() {
+    if diagram.show_vectors.get() || diagram.axis.get() == Axis::Sequence {
         return vec![];
     }
     let (frame, (from, to)) = (diagram.frame.get(), diagram.visible());
     diagram.model.with(|model| {
         let mut layout = LabelLayout::default();
         let mut notes = vec![];
-        // In a lesson, don't reveal events after the cursor.
-        let last_revealed = if diagram.mode.shows_details() { u32::MAX } else { diagram.run.cursor() };
+        let last_revealed = diagram.last_revealed();
         for (event, epoch) in model.epoch_changes.iter().take_while(|(event, _)| *event <= last_revealed) {
             let is_visible = |dot: &&Dot| (from..=to).contains(&dot.at) && !frame.is_folded(dot.node);
             let Some(dot) = model.trace.dot(*event).filter(is_visible) else { continue };
@@ -169,42 +169,106 @@ pub fn message_notes(
 ) -> Vec<Note> {
     /// The places to try, as fractions of an arrow's length. Starting off center keeps replies clear of requests.
     const POSITIONS: [f64; 5] = [0.3, 0.7, 0.5, 0.15, 0.85];
-    const LINE_HEIGHT_PX: f64 = 14.0;
     let is_in_view = |at: Time| (from..=to).contains(&at);
     let is_drawn = |arrow: &&Arrow| !(frame.is_folded(arrow.from) && frame.is_folded(arrow.to));
     let cited_arrows =
         cited.iter().filter_map(|&event| trace.arrows().get(trace.dot(event)?.arrow? as usize));
     let other_limit = if trace.count_in(from, to) > 4 * MAX_NOTES { 0 } else { 4 * MAX_NOTES };
     let others = trace.arrows_in(from, to).take(other_limit).filter(|arrow| !cited.contains(&arrow.event));
-    let (left, right) = (frame.x(from), frame.x(to));
-    let mut placed: Vec<(Note, f64)> = vec![];
+    let mut layout = FreeLayout { font: NOTE_FONT, left: frame.x(from), right: frame.x(to), placed: vec![] };
     for (arrow, class) in
         cited_arrows.map(|arrow| (arrow, "note cited")).chain(others.map(|arrow| (arrow, "note message")))
     {
         // A label would be ambiguous on an arrow that merely passes through the window.
-        if placed.len() == MAX_NOTES
+        if layout.placed.len() == MAX_NOTES
             || !is_drawn(&arrow)
             || !is_in_view(arrow.sent) && !is_in_view(arrow.ended)
         {
             continue;
         }
-        let (text, (start, end)) = (label(arrow.event), frame.endpoints(arrow));
-        let half_width = NOTE_FONT.width(&text) / 2.0 + 3.0;
-        let points =
-            POSITIONS.iter().map(|t| (start.0 + (end.0 - start.0) * t, start.1 + (end.1 - start.1) * t));
-        let is_free = |&(x, y): &(f64, f64)| {
-            placed.iter().all(|(other, other_half_width)| {
-                (other.x - x).abs() >= half_width + other_half_width || (other.y - y).abs() >= LINE_HEIGHT_PX
-            })
-        };
-        let mut centers = points
-            .filter(|(x, _)| (left..=right).contains(x))
-            .map(|(x, y)| (x.min(right - half_width).max(left + half_width), y + 4.0));
-        if let Some((x, y)) = centers.find(is_free) {
-            placed.push((Note { class, x, y, text }, half_width));
+        layout.place(class, label(arrow.event), &points_along(frame, arrow, POSITIONS));
+    }
+    layout.into_notes()
+}
+
+/// Returns the labels of a sequence: each new role, and then the messages, newest first, where space allows.
+/// The arrows of a broadcast share a label, as do the replies to it that say the same.
+pub fn sequence_notes(
+    model: &DiagramModel,
+    frame: &Frame,
+    (from, to): (Time, Time),
+    pending: &[Arrow],
+) -> Vec<Note> {
+    const MAX_CHARS: usize = 18;
+    let (trace, sequence) = (&model.trace, model.sequence.borrow());
+    if trace.count_in(from, to) > 4 * MAX_NOTES {
+        return vec![];
+    }
+    let mut layout = FreeLayout { font: EPOCH_FONT, left: frame.x(from), right: frame.x(to), placed: vec![] };
+    for event in trace.events_in(from, to) {
+        if let Some((role, dot)) = sequence.new_role(event).zip(trace.dot(event)) {
+            let (x, y) = frame.position(trace, dot);
+            layout.place("note role", translate(role).to_owned(), &[(x, y - 13.0), (x, y + 14.0)]);
         }
     }
-    placed.into_iter().map(|(note, _)| note).collect()
+    let arrows: Vec<&Arrow> = trace.arrows_in(from, to).chain(pending).take(4 * MAX_NOTES).collect();
+    let mut labeled: Vec<(&Arrow, &str)> = vec![];
+    for arrow in arrows.into_iter().rev() {
+        let kind = trace.kinds().get(usize::from(arrow.kind)).copied();
+        let Some(label) = sequence.label(arrow.msg).filter(|label| !label.is_empty()).or(kind) else {
+            continue;
+        };
+        let is_sibling =
+            |other: &Arrow| (other.from == arrow.from || other.to == arrow.to) && other.sent < arrow.ended;
+        if labeled.iter().any(|(other, text)| *text == label && is_sibling(other)) {
+            continue;
+        }
+        let text = match label.char_indices().nth(MAX_CHARS) {
+            Some((end, _)) => format!("{}…", label[..end].trim_end()),
+            None => label.to_owned(),
+        };
+        if layout.place("note sequence", text, &points_along(frame, arrow, [0.5, 0.7, 0.3, 0.85, 0.15])) {
+            labeled.push((arrow, label));
+        }
+    }
+    layout.into_notes()
+}
+
+/// Returns the points at the given fractions of an arrow's length.
+fn points_along(frame: &Frame, arrow: &Arrow, fractions: [f64; 5]) -> [(f64, f64); 5] {
+    let (start, end) = frame.endpoints(arrow);
+    fractions.map(|t| (start.0 + (end.0 - start.0) * t, start.1 + (end.1 - start.1) * t))
+}
+
+/// A greedy layout for labels that aren't in rows, between the x coordinates `left` and `right`.
+struct FreeLayout {
+    font: Font,
+    left: f64,
+    right: f64,
+    /// Each label, with half of its width.
+    placed: Vec<(Note, f64)>,
+}
+
+impl FreeLayout {
+    /// Centers a label on the first of `points` where it overlaps no other. Returns `false` if there is none.
+    fn place(&mut self, class: &'static str, text: String, points: &[(f64, f64)]) -> bool {
+        let (half_width, line_height) = (self.font.width(&text) / 2.0 + 3.0, self.font.size + 2.0);
+        let is_free = |&(x, y): &(f64, f64)| {
+            self.placed.iter().all(|(other, other_half_width)| {
+                (other.x - x).abs() >= half_width + other_half_width || (other.y - y).abs() >= line_height
+            })
+        };
+        let in_view = points.iter().filter(|(x, _)| (self.left..=self.right).contains(x));
+        let mut centers =
+            in_view.map(|(x, y)| (x.min(self.right - half_width).max(self.left + half_width), y + 4.0));
+        let Some((x, y)) = centers.find(is_free) else { return false };
+        self.placed.push((Note { class, x, y, text }, half_width));
+        true
+    }
+
+    fn into_notes(self) -> Vec<Note> {
+        self.placed.into_iter().map(|(note, _)| note).collect()
+    }
 }
 
 /// Returns the labels of the events above the lanes, which mark where a recording leaves messages out.

@@ -1,15 +1,22 @@
 //! The diagram's model of the current branch, updated incrementally from the session's timeline.
 
-use faultline_model::{Cast, NodeId};
-use faultline_scene::Names;
-use faultline_sim::{Action, Causality, Event, Intervention, NodeView, Scenario, Timeline};
+use std::cell::RefCell;
+use std::rc::Rc;
 
-use super::axis::Axis;
+use faultline_course::Labels;
+use faultline_model::{Cast, NodeId, Time};
+use faultline_scene::Names;
+use faultline_sim::{
+    Action, Causality, Event, EventKind, InFlightMessage, Intervention, NodeView, Scenario, Timeline,
+};
+
+use super::axis::{Axis, next_in_sequence};
 use super::clocks::Clocks;
 use super::drawing::ArrowStyle;
 use super::palette::Palette;
-use super::trace::Trace;
-use crate::session::use_run;
+use super::sequence::Sequence;
+use super::trace::{Arrow, Outcome, Trace};
+use crate::session::{use_run, use_stage_setup};
 use crate::ui::*;
 
 /// The number of events at the start of a run that are checked for epoch changes.
@@ -24,10 +31,12 @@ pub struct ModelOptions {
     pub axis: Axis,
     /// Whether to compute the happened-before relation.
     pub causality: bool,
+    /// Whether the [`Axis::Sequence`] includes heartbeats. The other axes always do.
+    pub heartbeats: bool,
 }
 
 /// The trace of the current branch, with the names, colors and annotations needed to draw it.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct DiagramModel {
     pub trace: Trace,
     /// The node name for each lane.
@@ -38,6 +47,9 @@ pub struct DiagramModel {
     pub clocks: Clocks,
     /// `(event, epoch)` for each event that changed a node's epoch (its term, ballot or logical clock).
     pub epoch_changes: Vec<(u32, u64)>,
+    /// The annotations for the [`Axis::Sequence`], which outlive a rebuild because they take a replay.
+    pub sequence: Rc<RefCell<Sequence>>,
+    labels: Rc<Labels>,
     /// The latest epoch of each node.
     last_epochs: Vec<Option<u64>>,
     options: ModelOptions,
@@ -61,12 +73,13 @@ impl DiagramModel {
 
     /// Like [`DiagramModel::for_current_run`], but with custom options.
     pub fn with_options(options: Signal<ModelOptions>) -> Memo<DiagramModel> {
-        let run = use_run();
+        let (run, setup) = (use_run(), use_stage_setup());
+        let labels = Memo::new(move |_| Rc::new(setup.config().labels.clone()));
         let revision = Memo::new(move |_| run.events_revision());
         Memo::new_owning(move |old: Option<DiagramModel>| {
             // Memos are lazy, so this one must be read, not just tracked, to report changes.
             revision.get();
-            let mut old = old.unwrap_or_default().reconfigure(options.get());
+            let mut old = old.unwrap_or_default().reconfigure(options.get(), labels.get());
             old.stage_names = Names::clone(&run.names());
             let version = old.version;
             let new = untrack(|| run.with_timeline(|timeline| old.sync(timeline))).unwrap_or_default();
@@ -120,6 +133,8 @@ impl DiagramModel {
                 palette,
                 options: self.options,
                 stage_names: self.stage_names,
+                sequence: self.sequence,
+                labels: self.labels,
                 ..DiagramModel::default()
             };
             self.scenario = scenario.clone();
@@ -137,9 +152,13 @@ impl DiagramModel {
             self.version += u64::from(causality.len() != events.end());
             causality.extend(events);
         }
+        if self.axis() == Axis::Sequence {
+            self.sequence.borrow_mut().sync(timeline, &self.labels);
+        }
+        let scans_epochs = self.axis() != Axis::Sequence && self.names.len() <= EPOCH_SCAN_NODES;
         for (number, event) in events.after(self.trace.len()).numbered() {
             self.push_event(event, timeline.action_at(number), cast);
-            if event.clock_changed || number <= EPOCH_SCAN_EVENTS && self.names.len() <= EPOCH_SCAN_NODES {
+            if event.clock_changed || scans_epochs && number <= EPOCH_SCAN_EVENTS {
                 let world = timeline.world_after(number);
                 self.record_epoch(number, world.node(event.node).as_ref());
                 if event.clock_changed {
@@ -165,8 +184,39 @@ impl DiagramModel {
         Trace::after(&timeline.world_after(timeline.start()).stage_view(), start_time)
     }
 
+    /// Returns the arrow that a message in flight would get on the [`Axis::Sequence`] if it arrived next, unless it
+    /// already has one or is left out.
+    pub fn pending_arrow(&self, message: &InFlightMessage) -> Option<Arrow> {
+        let (msg, cause) = (message.msg_id, message.cause);
+        let is_left_out = !self.options.heartbeats && self.sequence.borrow().is_routine_message(msg);
+        let (from, to, sent) = (message.from.node, message.to.node, self.position_of(cause));
+        let ended = next_in_sequence(&self.trace, Some(sent));
+        let arrow =
+            Arrow { msg, from, to, sent, ended, event: 0, cause, kind: u16::MAX, outcome: Outcome::Arrived };
+        (!is_left_out && !self.trace.has_ended(msg)).then_some(arrow)
+    }
+
+    /// Returns the position of an event on the axis, or of the start if there is no such event.
+    pub fn position_of(&self, event: u32) -> Time {
+        self.trace.dot(event).map_or(self.trace.start_time(), |dot| dot.at)
+    }
+
     fn push_event(&mut self, event: &Event, action: Option<&Action>, cast: &Cast) {
-        let projected = self.options.axis.project(self.trace.len() + 1, event, self.causality.as_ref());
+        let number = self.trace.len() + 1;
+        let projected = match self.axis() {
+            Axis::Sequence if !self.options.heartbeats && self.sequence.borrow().is_routine(number) => {
+                return self.trace.skip(event);
+            }
+            Axis::Sequence => {
+                let ends_message =
+                    matches!(event.kind, EventKind::Delivered | EventKind::Queued | EventKind::Lost(_));
+                Event {
+                    at: next_in_sequence(&self.trace, ends_message.then(|| self.position_of(event.cause))),
+                    ..*event
+                }
+            }
+            axis => axis.project(number, event, self.causality.as_ref()),
+        };
         self.trace.push(&projected, action, |node| cast.name(node));
         self.version += 1;
     }
@@ -184,15 +234,16 @@ impl DiagramModel {
         }
     }
 
-    /// Applies new options. Changing the axis forces a rebuild on the next sync.
-    fn reconfigure(mut self, options: ModelOptions) -> DiagramModel {
+    /// Applies new options. A change that moves events forces a rebuild on the next sync.
+    fn reconfigure(mut self, options: ModelOptions, labels: Rc<Labels>) -> DiagramModel {
         let options =
             ModelOptions { causality: options.causality || options.axis == Axis::Logical, ..options };
-        if options.axis != self.options.axis {
+        if (options.axis, options.heartbeats, &labels) != (self.axis(), self.options.heartbeats, &self.labels)
+        {
             // No branch has this index, so `sync` will see a branch switch.
             self.branch = usize::MAX;
         }
-        DiagramModel { options, ..self }
+        DiagramModel { options, labels, ..self }
     }
 }
 
@@ -293,7 +344,7 @@ mod tests {
         }
         let real = DiagramModel::default().sync(&timeline);
         let with_axis = |model: DiagramModel, axis| {
-            model.reconfigure(ModelOptions { axis, causality: false }).sync(&timeline)
+            model.reconfigure(ModelOptions { axis, ..ModelOptions::default() }, Rc::default()).sync(&timeline)
         };
         let numbered = with_axis(real.clone(), Axis::EventNumber);
         let positions: Vec<u64> = numbered.trace.dots().iter().map(|dot| dot.at.0).collect();
@@ -304,6 +355,29 @@ mod tests {
             assert!(arrow.sent < arrow.ended, "a message must arrive after it is sent: {arrow:?}");
         }
         assert_same(&with_axis(logical, Axis::Time), &real);
+    }
+
+    #[test]
+    fn sequence_stands_still_during_heartbeats_and_futile_retries() {
+        let sequence = |heartbeats| {
+            let options = ModelOptions { axis: Axis::Sequence, causality: false, heartbeats };
+            DiagramModel::default().reconfigure(options, Rc::default())
+        };
+        let mut timeline = timeline();
+        for line in ["run until leader", "crash S5", "invoke C1 write x=1", "run 2s"] {
+            faultline_sim::perform(&mut timeline, line).unwrap();
+        }
+        let before = sequence(false).sync(&timeline);
+        let roles = before.sequence.borrow();
+        assert!((1..=timeline.len()).any(|event| roles.new_role(event) == Some("leader")));
+        drop(roles);
+        assert!(before.trace.arrows().iter().any(Arrow::is_lost), "the first copy for S5 is shown");
+
+        faultline_sim::perform(&mut timeline, "run 3s").unwrap();
+        let after = before.clone().sync(&timeline);
+        assert_eq!((after.trace.end(), after.version), (before.trace.end(), before.version));
+        assert_same(&after, &sequence(false).sync(&timeline));
+        assert!(sequence(true).sync(&timeline).trace.arrows().len() > 10 * after.trace.arrows().len());
     }
 
     #[test]

@@ -15,12 +15,16 @@ use super::lanes::LaneLayout;
 use super::model::{DiagramModel, ModelOptions};
 use super::viewport::Viewport;
 use crate::session::{
-    CurrentRun, Playback, Selection, Target, ViewMode, use_playback, use_run, use_selection, use_view_mode,
+    CurrentRun, Playback, Selection, Target, use_playback, use_run, use_selection, use_stage_setup,
+    use_view_mode,
 };
 use crate::ui::*;
 
 /// Extra width rendered on both sides of the window, for symbols that straddle its edges.
 const MARGIN_PX: f64 = 32.0;
+
+/// The most events that are replayed in order to open the diagram as a sequence.
+const MAX_SEQUENCE_EVENTS: u32 = 50_000;
 
 /// The origin of a run, which determines what the diagram can show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -28,6 +32,8 @@ pub enum RunKind {
     /// A simulated run.
     #[default]
     Simulation,
+    /// A simulated run in the side panel, where the diagram starts as a sequence with its tools folded away.
+    Sandbox,
     /// A log that has only causal order, without timestamps.
     Log,
     /// A recording of real programs. There is no stage to show its messages, so the arrows have labels.
@@ -40,7 +46,8 @@ pub struct DiagramState {
     pub run: CurrentRun,
     pub playback: Playback,
     pub selection: Selection,
-    pub mode: ViewMode,
+    /// Whether the events after the cursor are hidden, as they are in a lesson and while its question is open.
+    pub hides_future: Memo<bool>,
     /// The selected horizontal axis.
     pub axis: RwSignal<Axis>,
     pub kind: RunKind,
@@ -78,6 +85,8 @@ pub struct DiagramState {
     pub picking_path: RwSignal<bool>,
     /// Whether vector timestamps are displayed.
     pub show_vectors: RwSignal<bool>,
+    /// Whether a sequence includes heartbeats.
+    pub show_heartbeats: RwSignal<bool>,
     /// The element that contains the lanes.
     pub plot: NodeRef<Div>,
     /// The visible height of `plot`, in pixels.
@@ -87,19 +96,22 @@ pub struct DiagramState {
 impl DiagramState {
     /// Creates the state for the session in the current context.
     pub fn new(kind: RunKind) -> DiagramState {
-        let (run, playback, mode) = (use_run(), use_playback(), use_view_mode());
+        let (run, playback, mode, setup) = (use_run(), use_playback(), use_view_mode(), use_stage_setup());
+        let is_large = untrack(|| run.snapshot().is_heavy() || run.len() - run.start() > MAX_SEQUENCE_EVENTS);
         // In lessons, the order of events matters more than their timing.
         let axis = match kind {
             RunKind::Log => Axis::Logical,
+            RunKind::Sandbox if is_large => Axis::Time,
+            RunKind::Sandbox => Axis::Sequence,
             RunKind::Simulation if untrack(|| mode.shows_details()) => Axis::Time,
             RunKind::Simulation | RunKind::Recording => Axis::EventNumber,
         };
         let (axis, highlight) = (RwSignal::new(axis), RwSignal::new(CausalHighlight::default()));
         sync_cones_with_selection(highlight);
-        let show_vectors = RwSignal::new(false);
+        let (show_vectors, show_heartbeats) = (RwSignal::new(false), RwSignal::new(false));
         let options = Memo::new(move |_| {
             let causality = show_vectors.get() || highlight.with(|highlight| highlight.is_active());
-            ModelOptions { axis: axis.get(), causality }
+            ModelOptions { axis: axis.get(), causality, heartbeats: show_heartbeats.get() }
         });
         let model = DiagramModel::with_options(options.into());
         let plot = NodeRef::<Div>::new();
@@ -107,8 +119,9 @@ impl DiagramState {
         let names = Memo::new(move |_| model.with(|model| model.names.clone()));
         let gutter = Memo::new(move |_| names.with(|names| gutter_width(names)));
         let lanes_width = Signal::derive(move || (width.get() - gutter.get()).max(0.0));
-        let now = Signal::derive(move || current_position(run, playback, model));
-        let viewport = Viewport::new(model, lanes_width, now, kind != RunKind::Simulation);
+        let now = Memo::new(move |_| current_position(run, playback, model)).into();
+        let viewport =
+            Viewport::new(model, lanes_width, now, matches!(kind, RunKind::Log | RunKind::Recording));
         let left = Memo::new(move |_| viewport.left());
         // Render 1.5 times the visible width and advance in half-width steps. In between, following
         // the cursor only translates the layer.
@@ -133,7 +146,7 @@ impl DiagramState {
             run,
             playback,
             selection: use_selection(),
-            mode,
+            hides_future: Memo::new(move |_| !mode.shows_details() || setup.config().refusal.is_some()),
             axis,
             kind,
             model,
@@ -153,9 +166,15 @@ impl DiagramState {
             highlight,
             picking_path,
             show_vectors,
+            show_heartbeats,
             plot,
             plot_height: height,
         }
+    }
+
+    /// Returns the number of the last event that may be shown.
+    pub fn last_revealed(self) -> u32 {
+        if self.hides_future.get() { self.run.cursor() } else { u32::MAX }
     }
 
     /// Returns the y coordinate of the bottom lane.
@@ -206,7 +225,9 @@ impl DiagramState {
     /// Returns the event at a point, relative to the left end of the lanes.
     pub fn event_under(self, x: f64, y: f64) -> Option<u32> {
         let (frame, shift) = untrack(|| (self.frame.get(), self.shift()));
-        self.model.with_untracked(|model| event_at(&model.trace, &frame, (x - shift, y)))
+        self.model
+            .with_untracked(|model| event_at(&model.trace, &frame, (x - shift, y)))
+            .filter(|event| *event <= untrack(|| self.last_revealed()))
     }
 
     /// Sets the hovered event. If its message is in flight, also highlights the message on the stage.
@@ -259,7 +280,7 @@ fn current_position(run: CurrentRun, playback: Playback, model: Memo<DiagramMode
         // Under heavy traffic, the cursor moves only when the rest of the diagram does.
         Axis::Time if run.snapshot().is_heavy() && playback.is_playing() => run.view().time.0 as f64,
         Axis::Time => playback.time_us(),
-        _ => model.trace.dot(run.cursor()).map_or(model.trace.start_time(), |dot| dot.at).0 as f64,
+        _ => model.position_of(run.cursor()).0 as f64,
     })
 }
 
@@ -271,7 +292,7 @@ fn message_of(model: &DiagramModel, event: u32) -> Option<MsgId> {
 /// Returns the width needed for the longest name, in pixels.
 pub fn gutter_width(names: &[String]) -> f64 {
     /// The font of `.lane-name` in `spacetime.css`.
-    const FONT: Font = Font { size: 13.0, bold: false };
+    const FONT: Font = Font { size: 14.0, bold: false };
     let widest = names.iter().map(|name| FONT.width(name)).fold(0.0, f64::max);
     (widest.ceil() + 34.0).clamp(56.0, 150.0)
 }

@@ -123,6 +123,6 @@ pub fn AxisTicks(
                 <text class="tick-text" class:tick-hidden=is_hidden x=x y="14">{axis.label(at, step)}</text>
             }
         };
-        ticks(from, to, step).into_iter().map(tick).collect_view()
+        (axis != Axis::Sequence).then(|| ticks(from, to, step).into_iter().map(tick).collect_view())
     }
 }

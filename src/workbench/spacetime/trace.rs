@@ -49,6 +49,13 @@ pub struct Dot {
     pub arrow: Option<u32>,
 }
 
+impl Dot {
+    /// Returns `true` if the event has a symbol or an arrow.
+    pub fn is_drawn(&self) -> bool {
+        self.mark != Mark::Hidden || self.arrow.is_some()
+    }
+}
+
 /// The outcome of sending a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
@@ -199,9 +206,15 @@ impl Trace {
         self.start + self.dots.len() as u32
     }
 
-    /// Returns the number of the trace's event that is closest to `event`.
+    /// Returns the number of the last drawn event up to `event`, or else of the first after it.
     pub fn nearest_event(&self, event: u32) -> u32 {
-        event.min(self.len()).max(self.start + 1)
+        let event = event.min(self.len()).max(self.start + 1);
+        self.first_drawn((self.start + 1..=event).rev().chain(event..=self.len())).unwrap_or(event)
+    }
+
+    /// Returns the first of `events` that is drawn.
+    pub fn first_drawn(&self, mut events: impl Iterator<Item = u32>) -> Option<u32> {
+        events.find(|event| self.dot(*event).is_some_and(Dot::is_drawn))
     }
 
     /// Returns all dots, in event order.
@@ -255,7 +268,7 @@ impl Trace {
     pub fn events_in(&self, from: Time, to: Time) -> impl Iterator<Item = u32> {
         let indices = chunks_in(&self.dot_ranges, from, to).flatten();
         let dots = indices.map_while(|index| Some((index, self.dots.get(index)?)));
-        dots.filter(move |(_, dot)| (from..=to).contains(&dot.at))
+        dots.filter(move |(_, dot)| dot.is_drawn() && (from..=to).contains(&dot.at))
             .map(|(index, _)| self.start + index as u32 + 1)
     }
 
@@ -336,6 +349,15 @@ impl Trace {
         }
         let time = |event: u32| self.dots[(event - self.start - 1) as usize].at;
         insert_sorted(&mut self.lanes[lane], number, dot.at, time);
+    }
+
+    /// Appends an event that isn't drawn and takes no room.
+    pub fn skip(&mut self, event: &Event) {
+        let at = self.end;
+        self.conditions.push(&Event { at, ..*event }, None, |_| "");
+        extend_chunk_range(&mut self.dot_ranges, self.dots.len(), (at, at));
+        let kind = self.intern_kind(event.variant);
+        self.dots.push(Dot { at, node: event.node, mark: Mark::Hidden, kind, arrow: None });
     }
 
     fn intern_kind(&mut self, name: &'static str) -> u16 {

@@ -2,7 +2,7 @@
 
 use faultline_model::Time;
 
-use super::axis::STEP_US;
+use super::axis::{Axis, STEP_US};
 use super::geometry::default_scale;
 use super::model::DiagramModel;
 use crate::session::{CurrentRun, use_run, use_view_mode};
@@ -10,6 +10,8 @@ use crate::ui::*;
 
 /// The cursor's position while the view follows it, as a fraction of the width.
 const CURSOR_FRACTION: f64 = 0.73;
+/// The room after the cursor in a sequence, for the messages in flight.
+const SEQUENCE_LEAD_PX: f64 = 58.0;
 /// The padding between the left edge and the start of the run.
 const PAD_PX: f64 = 32.0;
 /// The maximum spacing between events when a short run is stretched to fill the width.
@@ -93,7 +95,9 @@ impl Viewport {
     fn active_pan(self, now: f64) -> Option<PanPosition> {
         let pan = self.pan.get()?;
         let inside = (pan.left..=pan.left + self.span()).contains(&now);
-        (inside || self.run.cursor() == pan.cursor).then_some(pan)
+        let is_still =
+            self.model.with(|model| model.position_of(self.run.cursor()) == model.position_of(pan.cursor));
+        (inside || is_still).then_some(pan)
     }
 
     fn span(self) -> f64 {
@@ -101,7 +105,10 @@ impl Viewport {
     }
 
     fn left_when_following(self, now: f64) -> f64 {
-        (now - CURSOR_FRACTION * self.span()).max(self.start() - PAD_PX * self.scale())
+        match self.model.with(DiagramModel::axis) {
+            Axis::Sequence => (now - self.span() + SEQUENCE_LEAD_PX * self.scale()).max(self.start()),
+            _ => (now - CURSOR_FRACTION * self.span()).max(self.start() - PAD_PX * self.scale()),
+        }
     }
 
     /// Resets zoom and pan to their defaults.

@@ -1,54 +1,44 @@
-//! The sandbox's settings, which restart the run.
+//! The fields for a run's seed, cluster size and knobs.
 
-use faultline_catalog::{self as catalog, KnobInfo, ProtocolInfo};
+use faultline_catalog::KnobInfo;
 use faultline_model::{Kind, KnobKind};
 use faultline_sim::Scenario;
 
-use super::Sandbox;
-use crate::session::{SessionError, use_run};
+use super::{Restart, Settings, is_system};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
 
-/// Renders the controls for the run's seed, cluster size and knobs.
+/// Renders every setting but the rules, in folded groups unless it is `featured`.
 #[component]
-pub fn Knobs(sandbox: Sandbox, info: ProtocolInfo) -> impl IntoView {
-    let scenario = untrack(|| use_run().scenario()).unwrap_or_default();
-    // A system has a knob for each of its settings, including the number of each component's machines.
-    let is_system = info.knobs.iter().any(|info| info.knob.name.contains('.'));
-    let own = catalog::describe_scenario(&scenario).ok().filter(|own| is_system && own.slug == info.slug);
-    let info = own.unwrap_or(info);
-    let (protocol_knobs, environment_knobs): (Vec<KnobInfo>, Vec<KnobInfo>) =
-        info.knobs.into_iter().partition(|knob| !knob.environment);
-    let (rules, parameters): (Vec<KnobInfo>, Vec<KnobInfo>) =
-        protocol_knobs.into_iter().partition(|knob| matches!(knob.knob.kind, KnobKind::Rule { .. }));
-    let overrides = scenario.overrides;
-    let group = |name: &'static str, open: bool, knobs: Vec<KnobInfo>| {
-        // Expand any group in which the loaded run overrides a knob.
-        let open = open || knobs.iter().any(|info| overrides.iter().any(|(name, _)| name == info.knob.name));
-        (!knobs.is_empty()).then(|| {
-            view! {
-                <details class="knobs" open=open>
-                    <summary>{translate(name)}</summary>
-                    {knobs.into_iter().map(|knob| view! { <KnobField sandbox knob/> }).collect_view()}
-                </details>
-            }
-        })
+pub fn Knobs(restart: Restart, featured: Vec<String>, defaults: Option<Signal<Scenario>>) -> impl IntoView {
+    let settings = Settings::new(restart);
+    let fold = |name: &'static str, fields: View| view! { <details class="fold"><summary>{name}</summary>{fields}</details> };
+    let groups = move || {
+        let mut knobs = settings.knobs();
+        let cluster = view! { {(!is_system(&knobs)).then(|| nodes_field(settings))} {seed_field(settings)} };
+        knobs.retain(|info| !matches!(info.knob.kind, KnobKind::Rule { .. }));
+        let featured = knobs.extract_if(.., |info| featured.iter().any(|name| name == info.knob.name));
+        let featured = featured.map(|info| knob_field(settings, info)).collect_view();
+        let (environment, parameters) = knobs.into_iter().partition(|info| info.environment);
+        let groups = group_knobs(parameters).into_iter().chain([(msg!("Network and disks"), environment)]);
+        let groups = groups.map(|(name, knobs)| {
+            fold(translate(name), knobs.into_iter().map(|info| knob_field(settings, info)).collect_view())
+        });
+        view! { {featured} {fold(tr!("Cluster size and seed"), cluster)} {groups.collect_view()} }
     };
-    // Only the first parameter group starts expanded.
-    let groups = group_knobs(parameters)
-        .into_iter()
-        .enumerate()
-        .map(|(index, (name, knobs))| group(name, index == 0, knobs));
+    let restore = defaults.map(|defaults| {
+        // The defaults are always valid.
+        let restore = move |_| {
+            _ = settings.change(tr!("All knobs are at their defaults"), |it| *it = defaults.get_untracked())
+        };
+        view! { <button type="button" class="btn" on:click=restore>{tr!("Restore defaults")}</button> }
+    });
     view! {
-        <section class="sandbox" aria-label=tr!("Knobs")>
+        <section class="check-part" aria-label=tr!("Knobs")>
             <h2>{tr!("Knobs")}</h2>
-            <SeedField sandbox/>
-            {(!is_system).then(|| view! { <NodesField sandbox/> })}
-            <RestartNotice sandbox/>
-            {group(msg!("Protocol rules"), true, rules)}
-            {groups.collect_view()}
-            {group(msg!("Network and disks"), true, environment_knobs)}
-            <p class="cite">{info.source}</p>
+            <p class="panel-lead">{tr!("Changing a knob restarts the run with the same seed.")}</p>
+            {groups}
+            {restore}
         </section>
     }
 }
@@ -66,55 +56,14 @@ fn group_knobs(knobs: Vec<KnobInfo>) -> Vec<(&'static str, Vec<KnobInfo>)> {
     groups
 }
 
-/// Applies `change` to the scenario and, if anything changed, restarts the run and announces `description`.
-fn restart(sandbox: Sandbox, description: &str, change: impl FnOnce(&mut Scenario)) -> Result<(), String> {
-    let Some(mut scenario) = untrack(|| sandbox.run.scenario()) else {
-        return Ok(());
-    };
-    let original = scenario.clone();
-    change(&mut scenario);
-    if scenario == original {
-        return Ok(());
-    }
-    sandbox.restart(&scenario).map_err(|SessionError(message)| message)?;
-    announce(tr!("{change}. The run has restarted.", change = description));
-    Ok(())
-}
-
-/// Returns the scenario's override for `knob`, or `None` if it has the default value.
-fn knob_override(scenario: Option<Scenario>, knob: &str) -> Option<String> {
-    scenario?.overrides.into_iter().rev().find(|(name, _)| name == knob).map(|(_, value)| value)
-}
-
-fn set_knob(sandbox: Sandbox, knob: &'static str, default: &str, value: String) -> Result<(), String> {
-    restart(sandbox, &tr!("{knob} is {value}"), |scenario| {
-        scenario.overrides.retain(|(name, _)| name != knob);
-        if value != default {
-            scenario.overrides.push((knob.to_owned(), value));
-        }
-    })
-}
-
 /// Renders the control that suits the knob's type.
-#[component]
-fn KnobField(sandbox: Sandbox, knob: KnobInfo) -> impl IntoView {
-    let run = use_run();
-    let (name, description, default) = (knob.knob.name, knob.knob.description, knob.default.clone());
-    let fallback = default.clone();
-    let current = Memo::new(move |_| {
-        run.events_revision();
-        knob_override(run.scenario(), name).unwrap_or_else(|| fallback.clone())
-    });
+pub(super) fn knob_field(settings: Settings, info: KnobInfo) -> View {
+    let (name, description, kind) = (info.knob.name, info.knob.description, info.knob.kind);
+    let (current, default) = (settings.value(&info), info.default.clone());
     let error = RwSignal::new(String::new());
-    let default_value = default.clone();
-    let on_change = move |value: String| {
-        error.set(set_knob(sandbox, name, &default_value, value).err().unwrap_or_default());
-    };
-    let is_changed = {
-        let default = default.clone();
-        move || current.with(|current| *current != default)
-    };
-    let field = match knob.knob.kind {
+    let on_change = move |value: String| error.set(settings.set(&info, &value).err().unwrap_or_default());
+    let is_changed = move || current.with(|current| *current != default);
+    let field = match kind {
         KnobKind::Flag | KnobKind::Rule { .. } => switch_field(name, current, on_change).into_view(),
         KnobKind::Choice { options } => select_field(name, options, current, on_change).into_view(),
         kind => text_field(name, kind, current, error, on_change).into_view(),
@@ -147,6 +96,7 @@ fn switch_field(
             <input
                 type="checkbox"
                 role="switch"
+                aria-describedby=format!("about-{name}")
                 prop:checked=move || current.with(|value| value == "on")
                 on:change=move |event| {
                     on_change(if event_target_checked(&event) { "on" } else { "off" }.to_owned());
@@ -222,18 +172,12 @@ fn describe_range(kind: &KnobKind) -> String {
     }
 }
 
-#[component]
-fn SeedField(sandbox: Sandbox) -> impl IntoView {
-    let run = use_run();
+fn seed_field(settings: Settings) -> View {
     let error = RwSignal::new(String::new());
-    let seed = move || run.scenario().map(|scenario| scenario.seed.to_string()).unwrap_or_default();
+    let seed = Memo::new(move |_| settings.scenario.read().seed.to_string());
     let set_seed = move |seed: u64| {
         error.set(
-            restart(sandbox, &tr!("Seed {seed}"), |scenario| {
-                scenario.seed = seed;
-            })
-            .err()
-            .unwrap_or_default(),
+            settings.change(&tr!("Seed {seed}"), |scenario| scenario.seed = seed).err().unwrap_or_default(),
         );
     };
     view! {
@@ -264,22 +208,17 @@ fn SeedField(sandbox: Sandbox) -> impl IntoView {
     }
 }
 
-#[component]
-fn NodesField(sandbox: Sandbox) -> impl IntoView {
-    let run = use_run();
+fn nodes_field(settings: Settings) -> View {
     let error = RwSignal::new(String::new());
-    // A scenario with zero nodes uses the protocol's default cluster size.
-    let server_count = move || run.cast().of_kind(Kind::Server).count();
-    let nodes = move || match run.scenario().map_or(0, |scenario| scenario.nodes) {
-        0 => server_count().to_string(),
+    let nodes = Memo::new(move |_| match settings.scenario.read().nodes {
+        // The scenario uses the protocol's default cluster size.
+        0 => untrack(|| settings.run.cast()).of_kind(Kind::Server).count().to_string(),
         nodes => nodes.to_string(),
-    };
+    });
     let on_change = move |text: String| {
         let outcome = match text.trim().parse::<u16>() {
             Ok(nodes) if (1..=200).contains(&nodes) => {
-                restart(sandbox, &trn!("{n} server", "{n} servers", nodes), |scenario| {
-                    scenario.nodes = nodes;
-                })
+                settings.change(&trn!("{n} server", "{n} servers", nodes), |scenario| scenario.nodes = nodes)
             }
             _ => Err(tr!("Enter a whole number from 1 to 200.").to_owned()),
         };
@@ -299,35 +238,5 @@ fn NodesField(sandbox: Sandbox) -> impl IntoView {
             />
             {error_message(error)}
         </div>
-    }
-}
-
-/// Explains that changing a knob restarts the run, and offers to restore the defaults.
-#[component]
-fn RestartNotice(sandbox: Sandbox) -> impl IntoView {
-    let (run, defaults) = (use_run(), sandbox.defaults);
-    let change_count = Memo::new(move |_| {
-        run.events_revision();
-        let (own, default) = (run.scenario().unwrap_or_default().overrides, defaults.get_value().overrides);
-        let removed = default.iter().filter(|(knob, _)| own.iter().all(|(other, _)| other != knob));
-        removed.count() + own.iter().filter(|setting| !default.contains(setting)).count()
-    });
-    let undo = move |_| {
-        let reset = |scenario: &mut Scenario| scenario.overrides = defaults.get_value().overrides;
-        // The defaults are always valid.
-        let _ = restart(sandbox, tr!("All knobs are at their defaults"), reset);
-    };
-    view! {
-        <p class="restarts">
-            {tr!("Changing a knob restarts the run with the same seed.")}
-            <br/>
-            <button class="btn" title=tr!("Start a new run with the default settings") on:click=move |_| sandbox.replace(&defaults.get_value())>
-                {tr!("Restore defaults")}
-            </button>
-            <Show when=move || { change_count.get() > 0 }>
-                " "
-                <button class="btn" on:click=undo>{move || trn!("Undo {n} change", "Undo {n} changes", change_count.get())}</button>
-            </Show>
-        </p>
     }
 }

@@ -1,0 +1,40 @@
+//! One of the protocol's figures, drawn at the width of the panel.
+
+use std::rc::Rc;
+
+use faultline_model::FigureKind;
+use faultline_scene::{fetch_figure, panel_figure};
+use leptos::html::Div;
+
+use crate::session::{use_run, use_stage_setup};
+use crate::ui::widgets::{LazyPane, lazy_from};
+use crate::ui::*;
+
+/// Renders the figure once its code has been fetched.
+pub fn view(kind: FigureKind) -> View {
+    lazy_from(tr!("The panel"), move || {
+        Box::pin(async move {
+            fetch_figure(kind).await.map_err(|error| error.to_string())?;
+            Ok(Rc::new(move || figure(kind)) as LazyPane)
+        })
+    })
+}
+
+fn figure(kind: FigureKind) -> View {
+    let (run, setup) = (use_run(), use_stage_setup());
+    let container = NodeRef::<Div>::new();
+    let ElementSize { width, .. } = use_element_size(container);
+    let casting = Memo::new(move |_| setup.staging().casting.clone());
+    // Most events leave the frame as it is, and so don't touch the DOM.
+    let frame = Memo::new(move |_| {
+        let width = Some(width.get()).filter(|width| *width > 0.0)?;
+        run.with_timeline(|timeline| {
+            panel_figure(&run.view(), timeline.world(), &casting.read(), kind, width)
+        })?
+    });
+    let svg = move || frame.with(|frame| frame.as_ref().map(|frame| frame.to_svg()).unwrap_or_default());
+    view! {
+        <div class="panel-figure" node_ref=container prop:innerHTML=svg></div>
+        <Show when=move || { width.get() > 0.0 && frame.read().is_none() }><p class="empty-state">{tr!("Nothing yet.")}</p></Show>
+    }
+}
