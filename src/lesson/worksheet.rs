@@ -8,7 +8,7 @@ use faultline_course::{DesignTask, Dial, Lesson, LessonPart, Settings, Step, Wor
 use faultline_player::prepare::PreparedRun;
 use faultline_player::rule_card::StepCard;
 use faultline_player::{prepare, still_staging};
-use faultline_scene::{Canvas, Density};
+use faultline_scene::Canvas;
 use leptos::ev::Custom;
 
 use super::player::LessonPlayer;
@@ -235,7 +235,7 @@ fn picture(lesson: &Lesson, step: usize, at_outcome: bool, history: Option<LazyP
         } else {
             QUESTION_SIZE
         };
-        let canvas = Canvas::new(width, height, Density::Lesson);
+        let canvas = Canvas::new(width, height);
         let still = still_staging(lesson, step, at_outcome);
         let svg = still.map(|(staging, scene)| staging.still(&scene, canvas).to_svg()).unwrap_or_default();
         return view! { <div prop:innerHTML=svg></div> };

@@ -130,6 +130,19 @@ pub struct Logs {
     pub markers: Vec<LogMarker>,
     /// The numbers of the slots that each node has promised to a leader. The empty ones get a seal.
     pub promised: Vec<(NodeId, std::ops::RangeInclusive<u64>)>,
+    /// The progress of replication, as the nodes themselves know it. May be empty.
+    pub progress: Vec<LogProgress>,
+}
+
+/// The known progress of one node's log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct LogProgress {
+    /// The owner of the log.
+    pub node: NodeId,
+    /// The last slot that the node knows to be committed.
+    pub committed: u64,
+    /// The leader's `matchIndex` and `nextIndex` for the node, if there is a leader and it's another node.
+    pub pointers: Option<[u64; 2]>,
 }
 
 /// The columns of [`Logs`].

@@ -1,6 +1,7 @@
 //! The templates that a picture is composed from, one of which a lesson names as its `layout`.
 
-use faultline_i18n::tr;
+use std::ops::RangeInclusive;
+
 use faultline_model::{Cast, SortedSet};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -65,6 +66,11 @@ impl NodeMap {
 
     fn lines(&self, is_tall: bool) -> &[String] {
         if is_tall && !self.tall.is_empty() { &self.tall } else { &self.wide }
+    }
+
+    /// Returns `true` if the map names the node.
+    pub fn has_place_for(&self, node: &str) -> bool {
+        self.places(false).iter().any(|(name, _)| name.eq_ignore_ascii_case(node))
     }
 
     pub(crate) fn has_figure_beside(&self, is_tall: bool) -> bool {
@@ -139,7 +145,10 @@ pub enum ArrangementError {
 const MAX_LISTED_NAMES: usize = 8;
 
 impl Arrangement {
-    /// Returns the layouts that need no particular figure, with default parameters, in menu order.
+    /// The numbers of servers that a cluster can have.
+    pub const CLUSTER_SIZES: RangeInclusive<usize> = 3..=7;
+
+    /// Returns the layouts that need no particular figure, with default parameters.
     pub fn all() -> [Arrangement; 9] {
         [
             Arrangement::Auto,
@@ -154,7 +163,7 @@ impl Arrangement {
         ]
     }
 
-    /// Returns the identifier used in URLs and menus, such as "ring".
+    /// Returns the identifier used in URLs and lessons, such as "ring".
     pub fn slug(&self) -> &'static str {
         match self {
             Arrangement::Auto => "auto",
@@ -172,26 +181,6 @@ impl Arrangement {
             Arrangement::Tiers(_) => "tiers",
             Arrangement::Regions(_) => "regions",
             Arrangement::Free(_) => "free",
-        }
-    }
-
-    /// Returns the translated display name.
-    pub fn label(&self) -> &'static str {
-        match self {
-            Arrangement::Auto => tr!("Automatic"),
-            Arrangement::Sites
-            | Arrangement::Cluster
-            | Arrangement::Rows
-            | Arrangement::Hub
-            | Arrangement::Map(_) => tr!("As in the lesson"),
-            Arrangement::Pair => tr!("Pair"),
-            Arrangement::Ring => tr!("Ring"),
-            Arrangement::Chain => tr!("Chain"),
-            Arrangement::Star => tr!("Star"),
-            Arrangement::Grid => tr!("Grid"),
-            Arrangement::Tiers(_) => tr!("Tiers"),
-            Arrangement::Regions(_) => tr!("Regions"),
-            Arrangement::Free(_) => tr!("Free"),
         }
     }
 

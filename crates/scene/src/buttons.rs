@@ -50,6 +50,9 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: 
     for (gesture, label) in [(Gesture::Partition, tr!("Partition")), (Gesture::Heal, tr!("Heal"))] {
         let Some(handle) = find(scene, &[gesture]) else { continue };
         let is_heal = gesture == Gesture::Heal;
+        if scene.has_tools && !is_heal {
+            continue;
+        }
         let labeled =
             Rect::around(Point::default(), (FONT.width(label) + 14.0).max(BUTTON_SIZE), BUTTON_SIZE);
         // On a crowded stage, a button is only its icon.

@@ -121,17 +121,6 @@ pub struct Canvas {
     pub height: f64,
     /// The height that a layout may add if its machines would otherwise be too small, in CSS pixels.
     pub spare_height: f64,
-    /// The context in which the picture is shown.
-    pub density: Density,
-}
-
-/// The context in which the picture is shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Density {
-    /// Cards are sized to show everything that the run will put on them, and only the links in use are drawn.
-    Lesson,
-    /// The run is unpredictable, so cards have a fixed size and shorten what doesn't fit. All links are drawn.
-    Workbench,
 }
 
 impl Canvas {
@@ -142,8 +131,8 @@ impl Canvas {
     }
 
     /// Creates a canvas that can't grow.
-    pub const fn new(width: f64, height: f64, density: Density) -> Canvas {
-        Canvas { width, height, spare_height: 0.0, density }
+    pub const fn new(width: f64, height: f64) -> Canvas {
+        Canvas { width, height, spare_height: 0.0 }
     }
 
     /// Returns the picture's size on the lesson page, before magnification. A lower pane is a chart or a
@@ -159,15 +148,15 @@ impl Canvas {
             (_, ..700, _) => {
                 let height = if has_lower_pane { 320.0 } else { (height / 2.0).clamp(320.0, 440.0) };
                 let spare_height = if has_lower_pane || window.height < 620 { 0.0 } else { SPARE_HEIGHT };
-                return Canvas { width, height, spare_height, density: Density::Lesson };
+                return Canvas { width, height, spare_height };
             }
             (WindowMode::Presentation, ..) => ((width * 0.33).clamp(290.0, 340.0), 44.0, 124.0),
-            (_, ..1100, 1000..) => return Canvas::new(width, TABLET_HEIGHT, Density::Lesson),
+            (_, ..1100, 1000..) => return Canvas::new(width, TABLET_HEIGHT),
             (_, _, ..800) => (page_text, 96.0, 150.0),
             _ => (page_text, 124.0, 220.0),
         };
         let height = height - bars - if has_lower_pane { lower_pane } else { 0.0 };
-        Canvas::new((width - text_pane).round(), height.round(), Density::Lesson)
+        Canvas::new((width - text_pane).round(), height.round())
     }
 
     /// Enlarges the canvas to the smallest size that holds a casting's screens and its figure, which can't shrink as
@@ -201,10 +190,12 @@ impl Canvas {
     /// Returns the side of a drawing below which a machine shrinks only as the last resort. It gives a server the height
     /// of [`Window::min_machine_height`].
     pub(crate) fn least_art(self) -> f64 {
-        match self.density {
-            Density::Lesson if self.width >= 1000.0 && self.height >= 550.0 => 94.0,
-            Density::Lesson if self.is_roomy() => 75.0,
-            _ => 47.0,
+        if self.width >= 1000.0 && self.height >= 550.0 {
+            94.0
+        } else if self.is_roomy() {
+            75.0
+        } else {
+            47.0
         }
     }
 

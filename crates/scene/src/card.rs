@@ -18,7 +18,7 @@ use crate::props::{PropNeeds, Props, Stance};
 use crate::requirements::NodeNeeds;
 use crate::screen::{Device, ScreenSize};
 use crate::tile;
-use crate::{Canvas, Clocks, Density, Dial, Face, Font, Node, Queue, Row, Scene, Value};
+use crate::{Canvas, Clocks, Dial, Face, Font, Node, Queue, Row, Scene, Value};
 
 /// The arrangement of a card's drawing and name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -134,12 +134,11 @@ pub(crate) fn styles(canvas: Canvas) -> Vec<Style> {
         for (form, scale, wrap, _) in SHAPES.into_iter().filter(|(.., sides)| sides.contains(&art)) {
             let style = style(form, art, scale, wrap, Detail::Full);
             match form {
-                Form::Side if canvas.density == Density::Workbench => {}
                 _ if art < canvas.least_art() => small.push(style),
                 Form::Tall => upright.push(style),
                 _ => sideways.push(style),
             }
-            if art == canvas.least_art() && canvas.density == Density::Lesson {
+            if art == canvas.least_art() {
                 unlabeled.push(Style { detail: Detail::Values, ..style });
             }
         }
@@ -189,7 +188,7 @@ pub(crate) struct Size {
     caption: f64,
     /// The height of the values, including those in boxes.
     values: f64,
-    /// The room for the boxes. A card of a fixed size has none, and draws all of its values as pills.
+    /// The room for the boxes.
     places: places::Room,
     /// The height of the queue below the card, or 0 if there is none.
     pub queue: f64,
@@ -395,11 +394,6 @@ impl Style {
         if self.form != Form::Row && self.art >= 40.0 { 4 } else { 2 }
     }
 
-    /// Returns `true` if most labeled values might have to be shortened to fit on one line.
-    pub fn is_narrow(self) -> bool {
-        self.wrap < 115.0 || self.wrap == SHARED
-    }
-
     fn label_width(self, row: &Row) -> f64 {
         if self.detail < Detail::Full || row.label.is_empty() {
             0.0
@@ -469,10 +463,9 @@ impl Style {
         if self.screen.is_some() { point(card.center().x, center.y) } else { center }
     }
 
-    /// Returns the room that a node needs for its card and its queue. In the workbench, a status is taken to be
-    /// `status_ems` wide.
-    pub fn measure(self, node: &NodeNeeds, density: Density, status_ems: f64) -> Size {
-        let Scale { name, label, line, .. } = *self.scale;
+    /// Returns the room that a node needs for its card and its queue.
+    pub fn measure(self, node: &NodeNeeds) -> Size {
+        let Scale { name, label, .. } = *self.scale;
         let has_props = self.form != Form::Token && (self.detail > Detail::Name || node.props.has_handles());
         let bare = PropNeeds::default();
         let needs = if has_props { &node.props } else { &bare };
@@ -483,25 +476,12 @@ impl Style {
         }
         let beside = if self.form == Form::Row { props.stand.x + 2.0 } else { 0.0 };
         let mut size = Size { width: props.size.x, props, ..Size::default() };
-        match (self.form, self.detail, density) {
-            (Form::Token, ..) => {}
-            (_, Detail::Name, _) => {
+        match (self.form, self.detail) {
+            (Form::Token, _) => {}
+            (_, Detail::Name) => {
                 (size.width, size.caption) = (size.width.max(name.width(&node.name)), name.line_height());
             }
-            (.., Density::Workbench) => {
-                let rows = match self.detail {
-                    Detail::Full if self.art >= 60.0 => 3.0,
-                    Detail::Full => 2.0,
-                    Detail::Values => 1.0,
-                    _ => 0.0,
-                };
-                let width = self.wrap.min(if node.is_client { 120.0 } else { 200.0 });
-                size.width = size.width.max(width).max(beside + name.width(&node.name));
-                let status_lines = if size.width - beside < status_ems * label.size { 2.0 } else { 1.0 };
-                size.caption = name.line_height() + status_lines * label.line_height();
-                size.values = line * if node.is_client { f64::min(rows, 1.0) } else { rows };
-            }
-            (.., Density::Lesson) => {
+            _ => {
                 let rows = if self.detail >= Detail::Values { &node.rows[..] } else { &[] };
                 let status = label.wrap(&node.status, self.wrap - beside);
                 let title = if screen.is_some() { vec![] } else { name.wrap(&node.name, self.wrap - beside) };
@@ -539,8 +519,7 @@ impl Style {
                 size.values = size.places.height() + heights.iter().take(node.row_count).sum::<f64>();
             }
         }
-        if let Some(len) = node.queue.filter(|len| *len > 0 || density == Density::Workbench) {
-            let len = if density == Density::Workbench { 16 } else { len };
+        if let Some(len) = node.queue.filter(|len| *len > 0) {
             size.width = size.width.max(if self.detail > Detail::Name { 88.0 } else { 0.0 });
             size.queue = self.pile(size.width, len).height;
         }

@@ -27,6 +27,12 @@ pub struct Casting {
     pub dots: bool,
     /// Whether the picture shows the elapsed time.
     pub elapsed: bool,
+    /// Whether the learner has the sandbox's tools. Each machine then has one place for the chosen tool's handle.
+    #[serde(skip)]
+    pub has_tools: bool,
+    /// The names of the clients that take tools although they are drawn as screens.
+    #[serde(skip)]
+    pub fallible_screens: Vec<String>,
 }
 
 /// The appearance of one node. A field that is `None` keeps the protocol's default.
@@ -106,6 +112,14 @@ impl Casting {
     /// Returns `true` if any node is drawn as a screen, which takes [`crate::fetch_screens`].
     pub fn has_screens(&self) -> bool {
         self.parts.iter().any(|(_, part)| part.screen.is_some())
+    }
+
+    /// Returns `true` if the sandbox's tools put their handles on `node`. A screen that only shows what a user sees
+    /// gets none.
+    pub fn takes_tools(&self, node: &NodeView) -> bool {
+        let part = self.part(node);
+        let is_user = node.is_client && part.screen.is_some() && !self.fallible_screens.contains(&node.id);
+        part.hidden != Some(true) && !is_user
     }
 
     /// Merges all parts that apply to `node`.

@@ -55,7 +55,11 @@ pub fn check(frame: &Frame) -> Vec<Defect> {
         defects.extend(
             items[index + 1..].iter().filter(covers).map(|other| Defect::Overlap(name(item), name(other))),
         );
-        let is_handle = |item: &Item| matches!(item.key, Key::Handle(_));
+        // An ✕ that travels with its message has to pass the other handles.
+        let is_handle = |item: &Item| match item.key {
+            Key::Handle(Gesture::Drop(_)) => item.origin.is_none(),
+            key => matches!(key, Key::Handle(_)),
+        };
         for other in items[index + 1..].iter().filter(|other| is_handle(item) && is_handle(other)) {
             // The buttons of stacked messages lie exactly on top of each other.
             let is_stacked = item.at == other.at && matches!(other.key, Key::Handle(Gesture::Drop(_)));

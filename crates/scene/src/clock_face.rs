@@ -32,9 +32,14 @@ impl Dial {
     }
 }
 
+/// Returns a clock's offset without its sign, such as "5 s".
+pub(crate) fn distance(offset: i64) -> String {
+    format::brief_duration(offset.unsigned_abs()).replace(".0 ", " ")
+}
+
 /// Returns a clock's offset in words, such as "5 s fast".
 pub(crate) fn label(offset: i64) -> String {
-    let time = format::brief_duration(offset.unsigned_abs()).replace(".0 ", " ");
+    let time = distance(offset);
     match offset {
         0 => tr!("on time").to_owned(),
         1.. => tr!("{time} fast"),

@@ -5,7 +5,7 @@
 
 use crate::geometry::Point;
 use crate::layout::plan_after;
-use crate::{Arrangement, Canvas, Density, Layout, Requirements};
+use crate::{Arrangement, Canvas, Layout, Requirements};
 
 /// The most machines whose directions are compared, which bounds the cost for a crowd.
 const MAX_COMPARED: usize = 12;
@@ -25,11 +25,8 @@ struct Plan {
 }
 
 impl Planner {
-    /// Like [`crate::plan`], but stays close to the last layout. The workbench has no such memory.
+    /// Like [`crate::plan`], but stays close to the last layout.
     pub fn plan(&mut self, needs: &Requirements, arrangement: &Arrangement, canvas: Canvas) -> Layout {
-        if canvas.density == Density::Workbench {
-            return plan_after(None, needs, arrangement, canvas);
-        }
         let precedent = self.last.as_ref().filter(|last| last.is_precedent_for(needs, arrangement, canvas));
         if let Some(last) = precedent.filter(|last| last.needs == *needs) {
             return last.layout.clone();

@@ -131,7 +131,10 @@ pub(crate) fn round_button(
     radius: f64,
     caption: Option<Rect>,
 ) -> Item {
-    let is_fault = matches!(handle.gesture, Gesture::Crash(_) | Gesture::Reboot(_) | Gesture::Pause(_));
+    let is_fault = matches!(
+        handle.gesture,
+        Gesture::Crash(_) | Gesture::Reboot(_) | Gesture::Pause(_) | Gesture::Skew(_)
+    );
     let (face, glyph, words) =
         if is_fault { ("control fault", "glyph fault", "bad") } else { ("control", "glyph", "accent") };
     let body = Rect::around(ORIGIN, 2.0 * radius, 2.0 * radius);
@@ -144,6 +147,7 @@ pub(crate) fn round_button(
             draw_timer(&mut pen, if node.timer.is_some() { "timer-face" } else { face }, ORIGIN, radius);
             vec![]
         }
+        Gesture::Skew(_) => clock_strokes(ORIGIN, radius * 0.58).to_vec(),
         Gesture::Pause(_) => [-0.2, 0.2].map(|x| vec![at(x, -0.35), at(x, 0.35)]).to_vec(),
         Gesture::Resume(_) => vec![vec![at(-0.2, -0.35), at(0.4, 0.0), at(-0.2, 0.35), at(-0.2, -0.35)]],
         _ => vec![arc(at(0.0, 0.04), radius * 0.43, 0.12, 0.88), vec![at(0.0, -0.48), at(0.0, -0.02)]],
@@ -160,6 +164,12 @@ pub(crate) fn round_button(
     }
     let button = item(handle, node, "handle-button", body.shifted(center), pen);
     Item { bounds: caption.map_or(button.bounds, |it| it.union(button.bounds)), ..button }
+}
+
+/// Returns the rim and the hands of a clock's icon.
+pub(crate) fn clock_strokes(center: Point, radius: f64) -> [Vec<Point>; 2] {
+    let hands = [point(0.0, -0.55), ORIGIN, point(0.4, 0.25)].map(|to| center.moved(to, radius));
+    [arc(center, radius, 0.0, 1.0), hands.to_vec()]
 }
 
 /// Draws the face and hands of a timer. The ring that runs down around it is a gauge.

@@ -12,7 +12,7 @@ use crate::figure::renderer;
 use crate::messages::{MAX_ENVELOPES, MAX_MESSAGE_ITEMS};
 use crate::{
     Casting, Clocks, Dial, Face, Gesture, Link, Message, Node, Overlay, Part, Place, Queue, Row, Scene,
-    Target, Timer, Tone, Travel, Value, screen,
+    Target, Timer, Tone, Travel, Value, screen, tools,
 };
 
 /// The queue length at which a node looks overloaded.
@@ -49,6 +49,7 @@ pub fn describe(
         reasons: overlay.reasons.clone(),
         handles: overlay.handles.clone(),
         dots: casting.dots,
+        has_tools: casting.has_tools,
         paused: overlay.paused,
         elapsed_since: casting.elapsed.then_some(overlay.start),
         ..Scene::default()
@@ -145,9 +146,12 @@ fn describe_node(
 
     let is_running = face != Face::Crashed;
     let dial = dial(view, casting, overlay);
-    let can_time_out = overlay.handles.iter().any(|handle| handle.gesture == Gesture::TimeOut(view.node));
+    let takes_tools = casting.has_tools && casting.takes_tools(view);
+    let is_timer_essential =
+        takes_tools || overlay.handles.iter().any(|handle| handle.gesture == Gesture::TimeOut(view.node));
     let timer = view.timer_arc.and_then(|index| view.timers.get(index)).filter(|timer| {
-        is_running && (can_time_out || part.shows.as_ref().is_none_or(|shows| shows.contains(&timer.kind)))
+        is_running
+            && (is_timer_essential || part.shows.as_ref().is_none_or(|shows| shows.contains(&timer.kind)))
     });
 
     let mut node = Node {
@@ -170,6 +174,8 @@ fn describe_node(
             until: timer.due,
         }),
         dial,
+        clock_badge: if casting.has_tools { tools::clock_badge(view, dial.is_some()) } else { String::new() },
+        takes_tools,
         outline,
         tappable: overlay.tappable.contains(&Target::Node(view.node)),
         rows: rows(view, part, casting, dial),
@@ -235,7 +241,8 @@ fn queue(cell: &Cell) -> Option<Queue> {
 
 /// Returns a node's dial, if it has one. Its hand follows the knob while that is being dragged.
 fn dial(view: &NodeView, casting: &Casting, overlay: &Overlay) -> Option<Dial> {
-    let knob = overlay.handles.iter().find(|handle| handle.gesture == Gesture::Skew(view.node));
+    let knobs = if casting.has_tools { &[][..] } else { &overlay.handles };
+    let knob = knobs.iter().find(|handle| handle.gesture == Gesture::Skew(view.node));
     let is_running = !matches!(view.status, Status::Down | Status::Left);
     if knob.is_none() && (casting.clocks != Clocks::Analog || view.is_client || !is_running) {
         return None;
@@ -302,7 +309,7 @@ fn rows(view: &NodeView, part: &Part, casting: &Casting, dial: Option<Dial>) -> 
             Some(Value::Clock(Clocks::TimeOfDay, dial.offset, view.drift))
         }
         (Clocks::Hidden | Clocks::Analog, _) | (Clocks::Offset, Some(_)) => None,
-        (Clocks::Offset, None) => clock_error(view).map(Value::Text),
+        (Clocks::Offset, None) => clock_error(view).filter(|_| !casting.has_tools).map(Value::Text),
         (format, _) => Some(Value::Clock(format, dial.map_or(view.offset, |dial| dial.offset), view.drift)),
     };
     if let Some(value) = clock.filter(|_| is_running) {
@@ -474,7 +481,7 @@ fn describe_message(
     let kind = if view.verb.is_empty() { view.kind.as_str() } else { translate(&view.verb) };
     let label = if is_crowded { String::new() } else { join(" ", &[kind, &view.text]) };
     // A lesson's label replaces the verb and absorbs the payload, and is what the learner knows the message by.
-    let spoken = if casting.parts.is_empty() { &view.kind } else { &label };
+    let spoken = if casting.parts.is_empty() || casting.has_tools { &view.kind } else { &label };
     let description = match is_crowded {
         true => String::new(),
         false => {

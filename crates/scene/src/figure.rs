@@ -24,6 +24,7 @@ mod locks;
 mod logs;
 mod meeting;
 mod network;
+mod panel;
 mod pulses;
 mod queues;
 mod ring;
@@ -40,6 +41,7 @@ use faultline_chunk::{ChunkFuture, FetchError, chunk, now_or_never};
 use faultline_model::{Card, Figure, FigureKind};
 
 pub(crate) use self::hosting::HostedNodes;
+pub use self::panel::{is_panel_figure, panel_figure};
 use crate::card::draw_chip_box;
 use crate::geometry::Rect;
 use crate::layout::{Composer, DockNeeds};

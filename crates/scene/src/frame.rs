@@ -14,8 +14,8 @@ use crate::mark::{Align, Mark, Pen, Shape};
 use crate::props::Button;
 use crate::wire::{Wire, interpolate};
 use crate::{
-    Canvas, Clocks, Density, Face, Font, Gesture, Handle, Layout, Link, MIN_HANDLE_DISTANCE, Message, Node,
-    Scene, Staging, Target, annotations, buttons, clock_face, controls, messages, plan, screen, waiting,
+    Canvas, Clocks, Face, Font, Gesture, Handle, Layout, Link, MIN_HANDLE_DISTANCE, Message, Node, Scene,
+    Staging, Target, annotations, buttons, clock_face, controls, messages, plan, screen, waiting,
 };
 
 /// Everything to draw, from back to front: `items`, then `moving`, then `particles`.
@@ -73,6 +73,8 @@ pub enum Key {
     Queue(NodeId),
     /// A countdown or clock on a node's card, numbered across all cards.
     Gauge(NodeId, u16),
+    /// The badge on a node whose clock is wrong.
+    ClockBadge(NodeId),
     /// An in-flight message.
     Message(MsgId),
     /// The button or knob for a gesture, unless a message or a wire is its own handle.
@@ -121,7 +123,7 @@ impl Key {
     /// Returns `true` if the item goes wherever its node's card does.
     pub fn is_part_of_machine(self) -> bool {
         match self {
-            Key::Node(_) | Key::Screen(_) | Key::Queue(_) | Key::Gauge(..) => true,
+            Key::Node(_) | Key::Screen(_) | Key::Queue(_) | Key::Gauge(..) | Key::ClockBadge(_) => true,
             Key::Handle(gesture) => gesture.node().is_some(),
             _ => false,
         }
@@ -258,6 +260,9 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     frame.knobs.extend(figure_items.iter().filter_map(track_stops));
     frame.items.extend(figure_items);
     frame.draw_node_handles(layout, scene, &annotations);
+    if scene.has_tools {
+        frame.draw_tools(layout, scene, &annotations);
+    }
     frame.adjusted_layout = adjusted_layout;
     frame.items.extend(annotations);
     frame.draw_network_handles(layout, scene);
@@ -354,7 +359,8 @@ impl Frame {
             let pen = (renderer.draw_plot)(*style, figure, needs, *bounds, time_us);
             self.moving.extend(pen.map(|pen| Item::decoration(Key::Plot, "figure", *bounds, pen)));
         }
-        let obstacles = if layout.dots.is_none() || scene.paused { &self.obstacles[..] } else { &[] };
+        let obstacles =
+            if layout.dots.is_none() || scene.paused || scene.has_tools { &self.obstacles[..] } else { &[] };
         let traffic = messages::place(layout, scene, &self.crack, time_us, obstacles);
         self.moving.extend(traffic.items);
         self.moving.extend(self.waiting.iter().map(|item| messages::advanced(item, scene, time_us)));
@@ -426,12 +432,11 @@ impl Frame {
 
     fn draw_links(&mut self, layout: &Layout, scene: &Scene, cards: &[Item], mut obstacles: Vec<Rect>) {
         obstacles.extend(layout.obstacles());
-        let is_workbench = layout.canvas.density == Density::Workbench;
         let is_faulty = |link: &Link| link.cut.contains(&true) || !link.faults.is_empty();
         let is_drawn = |link: &&Link| {
             layout.wires.contains_key(&link.ends) && !is_idle_client_link(layout, scene, link)
                 || link.tappable
-                || is_faulty(link) && (is_workbench || scene.nodes.len() <= 3)
+                || is_faulty(link) && (scene.has_tools || scene.nodes.len() <= 3)
         };
         let (mut buttons, mut labels) = (vec![], vec![]);
         for link in scene.links.iter().filter(is_drawn).take(2 * MAX_WIRES) {
@@ -466,7 +471,7 @@ impl Frame {
                 obstacles.push(bounds);
             }
             for (side, (from, to)) in [(a, b), (b, a)].into_iter().enumerate() {
-                if link.exists[side] && (is_workbench || scene.has_menus || link.tappable) {
+                if link.exists[side] && (scene.has_tools || scene.has_menus || link.tappable) {
                     buttons.extend(link_button(layout, scene, cards, from, to));
                 }
             }
@@ -551,7 +556,8 @@ impl Frame {
 
     fn draw_node_handles(&mut self, layout: &Layout, scene: &Scene, annotations: &[Item]) {
         for handle in scene.handles.iter().filter(|it| scene.vertex_of(it.gesture, &it.text).is_none()) {
-            let Some(id) = handle.gesture.node() else { continue };
+            let is_tool = scene.has_tools && handle.is_machine_fault();
+            let Some(id) = handle.gesture.node().filter(|_| !is_tool) else { continue };
             let Some(node) = scene.node_or_row_head(id) else {
                 self.omitted.push("a handle on a hidden node".to_owned());
                 continue;
@@ -606,7 +612,7 @@ impl Frame {
     }
 
     /// Returns a button or a bubble on a free side of a node that the figure draws, since no room is reserved for it.
-    fn button_beside(
+    pub(crate) fn button_beside(
         &self,
         layout: &Layout,
         handle: &Handle,
@@ -619,7 +625,7 @@ impl Frame {
         let width = if is_request {
             (font.width(&handle.text) + font.size * 1.6).max(MIN_HANDLE_DISTANCE)
         } else {
-            Button::of(handle.gesture).map(|_| 2.0 * RADIUS)?
+            (node.takes_tools || Button::of(handle.gesture).is_some()).then_some(2.0 * RADIUS)?
         };
         let place = self.items.iter().find(|item| item.key == Key::Node(node.id))?.bounds;
         let place =
@@ -666,7 +672,7 @@ pub(crate) fn drawn_wire(layout: &Layout, from: NodeId, to: NodeId) -> Option<Wi
 /// Returns the point at which a wire that ends at `end` meets a node's drawing or text, if it has to go on to reach them.
 /// Wires are routed around whole cards, which have room to spare for values and bubbles.
 fn plug(layout: &Layout, cards: &[Item], node: NodeId, end: Point) -> Option<Point> {
-    let slot = layout.slot(node).filter(|_| layout.canvas.density == Density::Lesson)?;
+    let slot = layout.slot(node)?;
     let ink: Vec<Rect> = cards.iter().find(|item| item.key == Key::Node(node))?.ink().collect();
     let target = slot.place();
     let path = (0..32).map(|step| end.toward(target, f64::from(step) / 32.0));
@@ -686,8 +692,7 @@ fn draw_wire(
     let handle = buttons::find(scene, &[Gesture::Cut(a, b), Gesture::Reconnect(a, b)]);
     let is_doubled = arcs[0].is_apart_from(&arcs[1]);
     let is_in_cluster = layout.is_in_cluster(a) && layout.is_in_cluster(b);
-    let is_faint =
-        layout.wires.len() > 8 || layout.cards.len() > 8 || layout.canvas.density == Density::Workbench;
+    let is_faint = layout.wires.len() > 8 || layout.cards.len() > 8;
     for (side, arc) in
         arcs.iter().enumerate().filter(|(side, _)| if is_doubled { link.exists[*side] } else { *side == 0 })
     {
@@ -763,7 +768,7 @@ fn gauge(key: Key, gauge: &Gauge, scene: &Scene, time_us: f64) -> Item {
         Reading::Clock(format, offset, drift, font) => {
             // The digits agree with a hand that can be dragged, which stands still between events.
             let has_knob = |node| scene.handles.iter().any(|it| it.gesture == Gesture::Skew(node));
-            let is_still = matches!(key, Key::Gauge(node, _) if has_knob(node));
+            let is_still = !scene.has_tools && matches!(key, Key::Gauge(node, _) if has_knob(node));
             let time_us = if is_still { scene.time.0 as f64 } else { time_us };
             let local = time_us + offset as f64 + (time_us - scene.time.0 as f64) * f64::from(drift) / 1e6;
             let text = match format {

@@ -17,7 +17,7 @@ pub enum Gesture {
     Deliver(MsgId),
     /// Stops a moving message. Its handle is the message itself.
     Catch(MsgId),
-    /// Drops a waiting message. An ✕ on its corner.
+    /// Drops a message. An ✕ on its corner.
     Drop(MsgId),
     /// Lets a node's timer run out. A ring.
     TimeOut(NodeId),
@@ -31,7 +31,8 @@ pub enum Gesture {
     Pause(NodeId),
     /// Resumes a paused node. The same button.
     Resume(NodeId),
-    /// Sets a node's clock to one of the handle's stops, which are offsets in microseconds. A knob on its dial.
+    /// Sets a node's clock to one of the handle's stops, which are offsets in microseconds. A knob on its dial,
+    /// or a button that steps through them in the sandbox.
     Skew(NodeId),
     /// Sends the request with this index for one of the handle's stops. A knob on the figure, whose stops are the
     /// numbers of a log's slots or, in lanes, positions on their axis.
@@ -76,6 +77,15 @@ impl Handle {
             stop: 0,
             is_hinted: false,
             allows_tip: true,
+        }
+    }
+
+    /// Returns `true` if the handle causes or ends a fault on a machine. A labeled timer is part of the story instead.
+    pub(crate) fn is_machine_fault(&self) -> bool {
+        match self.gesture {
+            Gesture::Request(..) => false,
+            Gesture::TimeOut(_) => self.text.is_empty(),
+            gesture => gesture.node().is_some(),
         }
     }
 }

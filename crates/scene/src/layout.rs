@@ -16,13 +16,13 @@ use self::network::Flaws;
 use crate::bubble_slots::BubbleSlots;
 use crate::card::{self, Size};
 use crate::figure::{self, FigureNeeds, HostedNodes};
-use crate::geometry::{Point, Rect, point, rect};
+use crate::geometry::{Point, Rect, rect};
 use crate::props::Button;
 use crate::requirements::{LinkNeeds, MANY_MESSAGES, NodeNeeds};
 use crate::screen::{self, ScreenSize};
 use crate::waiting::{self, WaitingArea};
 use crate::wire::{self, Wire};
-use crate::{Arrangement, Canvas, Density, Font, Key, Link, Message, Note, Requirements, legend};
+use crate::{Arrangement, Canvas, Font, Key, Link, Message, Note, Requirements, legend};
 
 /// The most nodes with the same role that still get cards.
 const MAX_GROUP: usize = 8;
@@ -144,15 +144,6 @@ impl Layout {
         self.slot(id).map(|slot| slot.bounds).or_else(|| Some(self.hosted.get(id)?.bounds))
     }
 
-    /// Returns the position in an [`Arrangement::Free`] that puts the middle of a node's card at `center`, as
-    /// fractions of the range in which the card can move.
-    pub fn free_position(&self, id: NodeId, center: Point) -> Option<Point> {
-        let (slot, area) = (self.slot(id)?, self.regions.area);
-        let card = Rect::around(center, slot.bounds.width, slot.bounds.height);
-        let range = point(area.width - card.width, area.height - card.height - slot.size.queue);
-        Some(point((card.x - area.x) / range.x.max(1.0), (card.y - area.y) / range.y.max(1.0)))
-    }
-
     pub(crate) fn has_logs(&self) -> bool {
         self.figure.as_ref().is_some_and(|(.., needs)| needs.kind == FigureKind::Logs)
     }
@@ -223,6 +214,11 @@ pub(crate) fn plan_after(
     }
 }
 
+/// Returns a layout with nothing in it.
+pub(crate) fn blank(canvas: Canvas) -> Layout {
+    Composer::new(None, &Requirements::default(), &Arrangement::Auto, canvas).empty_layout()
+}
+
 /// Reserves the margins, the band and the legend.
 fn reserve_strips(needs: &Requirements, canvas: Canvas) -> Regions {
     let mut area = rect(0.0, 0.0, canvas.width, canvas.height);
@@ -237,13 +233,12 @@ fn reserve_strips(needs: &Requirements, canvas: Canvas) -> Regions {
         area = area.inflated(-margin);
         band = has_band.then(|| area.take_top(height));
     }
-    let is_workbench = canvas.density == Density::Workbench;
     let mut legend = None;
-    if is_workbench || !needs.kinds.is_empty() || needs.nodes.len() > MAX_GROUP || needs.has_elapsed_time {
+    if needs.has_tools || !needs.kinds.is_empty() || needs.nodes.len() > MAX_GROUP || needs.has_elapsed_time {
         let is_crowded = needs.dots || needs.messages >= MANY_MESSAGES / 2 || needs.nodes.len() > MAX_GROUP;
         let needs_two =
             legend::lines(&merged_kinds(needs), area.width).len() > 1 || needs.nodes.len() > MAX_GROUP;
-        let lines = if is_crowded && needs_two && !is_workbench { 2.0 } else { 1.0 };
+        let lines = if is_crowded && needs_two { 2.0 } else { 1.0 };
         area.height += margin / 2.0;
         legend = Some(area.take_bottom(legend::LINE_HEIGHT * lines));
         area.take_bottom(margin / 2.0);
@@ -300,11 +295,8 @@ impl<'n> Composer<'n> {
             };
             !needs.has_pinned_links && a == b && a.is_some_and(is_meshed)
         };
-        let link = |(ends, link): (&[NodeId; 2], &LinkNeeds)| match canvas.density {
-            Density::Lesson => (link.is_used || is_expected(ends)).then_some((*ends, *link)),
-            Density::Workbench => {
-                Some((*ends, LinkNeeds { is_used: true, label_ems: 4.0, ..LinkNeeds::default() }))
-            }
+        let link = |(ends, link): (&[NodeId; 2], &LinkNeeds)| {
+            (link.is_used || is_expected(ends)).then_some((*ends, *link))
         };
         let mut links: Vec<_> = needs.links.iter().filter_map(link).collect();
         // Among many peers, the links in use change too quickly to be worth drawing.
@@ -317,13 +309,13 @@ impl<'n> Composer<'n> {
 
     fn uses_dots(&self) -> bool {
         let limit = if self.canvas.is_phone() { MANY_MESSAGES / 2 } else { MANY_MESSAGES };
-        self.needs.dots
-            || self.in_crowd.contains(&true)
-            || self.canvas.density == Density::Lesson && self.needs.messages >= limit
+        // In a run without an end, one burst of messages mustn't turn all the later ones into dots.
+        let is_busy = self.needs.messages >= limit && !self.needs.has_tools;
+        self.needs.dots || self.in_crowd.contains(&true) || is_busy
     }
 
     fn empty_layout(&self) -> Layout {
-        let is_roomy = self.canvas.density == Density::Lesson && self.canvas.is_roomy();
+        let is_roomy = self.canvas.is_roomy();
         Layout {
             canvas: self.canvas,
             regions: self.regions,
@@ -377,9 +369,7 @@ impl<'n> Composer<'n> {
                 let docked = self.needs.figure.as_ref().filter(|it| it.is_docked());
                 docked.and_then(|it| (figure::renderer(it.kind)?.dock)(self, it))
             }
-            Arrangement::Sites if self.canvas.density == Density::Lesson => {
-                screen::renderer().and_then(|it| (it.two_sites)(self))
-            }
+            Arrangement::Sites => screen::renderer().and_then(|it| (it.two_sites)(self)),
             _ => self.network(),
         };
         layout.unwrap_or_else(|| Layout { flaws: Flaws::nothing_fits(), ..self.empty_layout() })
@@ -418,10 +408,7 @@ impl<'n> Composer<'n> {
     fn card_slot(&self, index: usize, bounds: Rect, style: card::Style, size: Size) -> CardSlot {
         let node = &self.needs.nodes[index];
         let peers = self.needs.nodes.iter().filter(|other| other.group == node.group).take(64);
-        let longest_queue = node
-            .queue
-            .filter(|_| self.canvas.density == Density::Lesson)
-            .and_then(|_| peers.filter_map(|peer| peer.queue).max());
+        let longest_queue = node.queue.and_then(|_| peers.filter_map(|peer| peer.queue).max());
         CardSlot {
             id: node.id,
             bounds,

@@ -5,14 +5,14 @@ use std::cmp::Ordering;
 use faultline_model::Prominence;
 use faultline_sim::Loss;
 
-use crate::buttons;
 use crate::crack::Crack;
 use crate::envelope::Envelope;
 use crate::geometry::{Point, Rect, point};
 use crate::legend::{self, Entry, Swatch};
 use crate::mark::{Pen, Shape};
 use crate::wire::{Wire, interpolate};
-use crate::{Density, Font, Gesture, Item, Key, Layout, Message, Particle, Scene, Travel};
+use crate::{Font, Gesture, Item, Key, Layout, Message, Particle, Scene, Travel};
+use crate::{buttons, waiting};
 
 /// The number of messages above which they are drawn as particles instead of items.
 pub(crate) const MAX_MESSAGE_ITEMS: usize = 80;
@@ -20,6 +20,8 @@ pub(crate) const MAX_MESSAGE_ITEMS: usize = 80;
 pub(crate) const MAX_ENVELOPES: usize = 16;
 /// The CSS classes of a message that stands still, and that a tap won't move.
 pub(crate) const STALLED_CLASS: &str = "message stalled";
+/// The position of the ✕ relative to a small envelope or a dot. It clears a label beside them.
+const SMALL_DROP_OFFSET: Point = point(12.0, -20.0);
 const EM: Font = Font::bold(1.0);
 
 /// The messages of one frame.
@@ -47,7 +49,32 @@ pub(crate) fn place(
             break;
         }
     }
+    if scene.has_tools {
+        let buttons: Vec<Item> =
+            traffic.items.iter().filter_map(|item| traveling_drop_button(layout, scene, item)).collect();
+        traffic.items.extend(buttons);
+    }
     traffic
+}
+
+/// Returns the ✕ above a moving message, if it can be dropped.
+fn traveling_drop_button(layout: &Layout, scene: &Scene, item: &Item) -> Option<Item> {
+    let message = scene.messages.iter().find(|message| item.key == Key::Message(message.id))?;
+    let large = Envelope { font: layout.message_font, is_large: true };
+    let offset = if item.bounds.height > large.paper().height {
+        waiting::drop_offset(large)
+    } else {
+        SMALL_DROP_OFFSET
+    };
+    let button = waiting::drop_button(scene, message, item.at.moved(offset, 1.0))?;
+    Some(Item { origin: item.origin.map(|origin| origin.moved(offset, 1.0)), ..button })
+}
+
+/// Returns `true` if messages are envelopes, given their number. In the sandbox, so is a stream that can be dropped.
+fn is_sparse(layout: &Layout, scene: &Scene, count: usize) -> bool {
+    let is_dropping =
+        || scene.has_tools && scene.handles.iter().any(|it| matches!(it.gesture, Gesture::Drop(_)));
+    count <= MAX_ENVELOPES && (layout.dots.is_none() || is_dropping())
 }
 
 /// Returns the item of a message that waits or that the figure draws, as far from its origin as it has come by `time_us`.
@@ -74,13 +101,9 @@ enum Labels {
     None,
 }
 
-/// Returns how a message is drawn. The workbench treats them all alike.
+/// Returns how a message is drawn.
 fn prominence(layout: &Layout, message: &Message) -> Prominence {
-    match layout.canvas.density {
-        Density::Workbench => Prominence::Envelope,
-        Density::Lesson if layout.is_in_figure(message) => Prominence::Hidden,
-        Density::Lesson => message.prominence,
-    }
+    if layout.is_in_figure(message) { Prominence::Hidden } else { message.prominence }
 }
 
 /// Returns a message's path and its progress along it. The path ends at the crack if that is in the way.
@@ -115,6 +138,7 @@ fn place_with(
     if live > MAX_MESSAGE_ITEMS && !scene.paused {
         return place_particles(layout, scene, crack, time_us);
     }
+    let is_sparse = is_sparse(layout, scene, live);
     // Pulses and trails go behind the envelopes.
     let mut background = vec![];
     for message in scene.messages.iter().filter(|message| !matches!(message.travel, Travel::Waiting(_))) {
@@ -129,14 +153,13 @@ fn place_with(
         }
         let is_lost = !is_live(&message);
         let is_resting = is_resting(layout, scene, message);
-        let is_sparse = layout.dots.is_none() && live <= MAX_ENVELOPES;
         let wants_label = is_sparse || message.tappable && scene.paused;
         let largest =
             Envelope { font: layout.message_font, is_large: wire.is_roomy && labels == Labels::Below };
         let in_file =
             wants_label.then(|| single_file_range(largest, scene, message, &wire, time_us)).flatten();
         let is_stacked = in_file.is_none() && wire.labeled.is_some() && wire.direction(0.5).x.abs() > 0.9;
-        wire.labeled = in_file.or(wire.labeled);
+        wire.labeled = in_file.or(wire.labeled).or(scene.has_tools.then_some(wire.visible));
         let (progress, lane) = match message.travel {
             Travel::Lost(_, Loss::Dropped) => (progress, dropped_lane(layout, message, &wire, largest)),
             _ if is_resting => resting_place(scene, message, is_stacked),
@@ -220,9 +243,6 @@ fn is_resting(layout: &Layout, scene: &Scene, message: &Message) -> bool {
 
 /// Returns the lane of a dropped message. It stays, so it falls clear of both directions of its link.
 fn dropped_lane(layout: &Layout, message: &Message, wire: &Wire, envelope: Envelope) -> f64 {
-    if layout.canvas.density == Density::Workbench {
-        return 0.0;
-    }
     if let Some(dock) = &layout.dock {
         // Beside logs, the ground below a client's wire is crossed by others.
         let has_client = dock.row(message.from).is_none() || dock.row(message.to).is_none();
@@ -349,14 +369,13 @@ fn find_room(
     let origin = wire.at(ideal);
     let normal = wire.direction(ideal).normal();
     let lane = (shape.height + 5.0) / normal.y.abs().max(0.3);
-    let lanes: &[f64] = match layout.canvas.density {
-        Density::Workbench => &[0.0],
-        Density::Lesson if is_still => {
-            &[0.0, 0.25, -0.25, 0.5, -0.5, 0.75, -0.75, 1.0, -1.0, 1.5, -1.5, 2.0, -2.0]
-        }
+    let lanes: &[f64] = if is_still {
+        &[0.0, 0.25, -0.25, 0.5, -0.5, 0.75, -0.75, 1.0, -1.0, 1.5, -1.5, 2.0, -2.0]
+    } else if normal.y.abs() < 0.3 {
         // Beside a steep wire, even half a lane is wider than the gap to the next wire.
-        Density::Lesson if normal.y.abs() < 0.3 => &[0.0, 0.1, -0.1, 0.2, -0.2, 0.5, -0.5, 1.0, -1.0],
-        Density::Lesson => &[0.0, 0.5, -0.5, 1.0, -1.0],
+        &[0.0, 0.1, -0.1, 0.2, -0.2, 0.5, -0.5, 1.0, -1.0]
+    } else {
+        &[0.0, 0.5, -0.5, 1.0, -1.0]
     };
     let mut best: Option<(f64, Rect, f64)> = None;
     for t in [ideal].into_iter().chain((0..=12).map(|step| interpolate(wire.visible, f64::from(step) / 12.0)))
@@ -381,8 +400,7 @@ fn find_room(
             }
         }
     }
-    let max_cost = if layout.canvas.density == Density::Workbench { 40.0 } else { f64::INFINITY };
-    best.filter(|(cost, ..)| *cost <= max_cost).map(|(_, bounds, t)| (bounds, t))
+    best.map(|(_, bounds, t)| (bounds, t))
 }
 
 /// Returns `true` if an envelope has left `wire` and is nearer to another, so that it would seem to come from the wrong
@@ -470,7 +488,7 @@ fn class(scene: &Scene, message: &Message) -> &'static str {
     };
     if message.tappable {
         "message tappable"
-    } else if is_still && !scene.handles.is_empty() {
+    } else if is_still && !scene.handles.is_empty() && !scene.has_tools {
         STALLED_CLASS
     } else {
         "message"

@@ -71,6 +71,8 @@ pub(crate) struct PropNeeds {
     pub stacks_dial: bool,
     /// Whether the node has each kind of [`Button`].
     buttons: [bool; 4],
+    /// Whether the power button's place serves all of the sandbox's tools.
+    takes_tools: bool,
     /// The widest caption of a button or the timer.
     caption: String,
     /// The text of every request.
@@ -91,8 +93,11 @@ impl PropNeeds {
             grew |= self.screen.is_none();
             grew |= self.screen.get_or_insert(screen.needs).include(screen.needs);
         }
+        grew |= raise(&mut self.takes_tools, node.takes_tools)
+            | raise(&mut self.buttons[Button::Power as usize], node.takes_tools);
         let mut offered = vec![];
-        for Handle { gesture, text, stops, .. } in scene.handles_on(node.id) {
+        let needs_own_place = |handle: &&Handle| !(scene.has_tools && handle.is_machine_fault());
+        for Handle { gesture, text, stops, .. } in scene.handles_on(node.id).filter(needs_own_place) {
             if matches!(gesture, Gesture::Skew(_)) {
                 grew |= raise(&mut self.has_knob, true);
                 for (offset, _) in stops {
@@ -112,8 +117,7 @@ impl PropNeeds {
                     _ => false,
                 };
             } else if let Gesture::Request(_, request) = gesture
-                && !scene.has_loose_requests(node)
-                && scene.vertex_of(*gesture, text).is_none()
+                && !scene.has_request_in_figure(node, text)
             {
                 offered.push(*request);
                 if !self.requests.contains(text) {
@@ -125,8 +129,9 @@ impl PropNeeds {
         grew | self.bubbles.include(&offered)
     }
 
+    /// Returns `true` if the node has handles that even a member of a crowd needs room for.
     pub fn has_handles(&self) -> bool {
-        self.has_knob || self.buttons.contains(&true) || !self.requests.is_empty()
+        self.has_knob || !self.caption.is_empty() || !self.requests.is_empty()
     }
 
     /// Returns the room for a drawing whose side is `art`, and for these props. Bubbles wrap at about `wrap`.
@@ -151,13 +156,16 @@ impl PropNeeds {
             let inner = match stance {
                 Stance::OnDisc if props.is_roomy() => art * 0.58 + radius,
                 Stance::OnDisc => art * 0.48 + radius,
+                _ if self.takes_tools && !props.is_roomy() => art * 0.5,
                 _ => art * 0.44 + radius * 0.7,
             };
-            props.reach = inner.max(32.0);
-            half_width = half_width.max(props.reach + BUTTON_MARGIN);
+            props.reach = inner.max(if self.takes_tools { MIN_HANDLE_DISTANCE / 2.0 } else { 32.0 });
+            // The tools' buttons are all on the same side, so they are a whole card apart.
+            let margin = if self.caption.is_empty() { radius + 1.0 } else { BUTTON_MARGIN };
+            half_width = half_width.max(props.reach + margin);
             let is_stacked = props.buttons.iter().filter(|&&it| it).count() > 2;
             body = body.max(if is_stacked { MIN_HANDLE_DISTANCE } else { 0.0 } + 2.0 * BUTTON_MARGIN);
-            if props.is_roomy() {
+            if props.is_roomy() && !self.caption.is_empty() {
                 head = head.max(CAPTION_HEIGHT);
                 half_width = half_width.max(props.crown_reach() + CAPTION_FONT.width(&self.caption));
             }
@@ -519,7 +527,7 @@ fn filled(square: Rect) -> Rect {
 }
 
 /// Draws a crown that rises `height` above `top`, and reaches down to the head below it.
-fn draw_crown(pen: &mut Pen, top: Point, height: f64) {
+pub(crate) fn draw_crown(pen: &mut Pen, top: Point, height: f64) {
     const OUTLINE: [(f64, f64); 8] = [
         (-0.9, 0.45),
         (-1.1, -0.65),

@@ -37,20 +37,13 @@ pub struct Requirements {
     /// The places at which messages wait, in the order in which they were first needed.
     pub(crate) waiting_areas: Vec<WaitingArea>,
     pub(crate) dots: bool,
-    /// Whether cards and message labels have a fixed size, so that their contents need no room.
-    has_fixed_sizes: bool,
-    /// The width of the widest status of any node, in whole ems within [`STATUS_EMS`]. Cards of a fixed size
-    /// get a second line for the status if they're narrower.
-    status_ems: f64,
+    pub(crate) has_tools: bool,
 }
 
 /// The number of concurrent messages at which a lesson draws all of them as dots.
 pub(crate) const MANY_MESSAGES: usize = 16;
 /// Limits the legend when labels are so varied that each message seems to be of a new kind.
 const MAX_KINDS: usize = 12;
-/// The range of widths that a status is assumed to have on a card of a fixed size. The lower end fits a typical
-/// role and epoch, so that few runs need a new layout, and no such card is wider than the upper end.
-const STATUS_EMS: (f64, f64) = (9.0, 15.0);
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct NodeNeeds {
@@ -108,16 +101,6 @@ pub(crate) fn widen(text: &mut String, other: &str) -> bool {
 }
 
 impl Requirements {
-    /// Creates empty requirements for [`crate::Density::Workbench`], which don't grow with the cards' contents.
-    pub fn for_workbench() -> Requirements {
-        Requirements { has_fixed_sizes: true, ..Requirements::default() }
-    }
-
-    /// Returns the width to reserve for a status on a card of a fixed size, in ems.
-    pub(crate) fn status_ems(&self) -> f64 {
-        self.status_ems.max(STATUS_EMS.0)
-    }
-
     /// Returns `true` if two nodes have the stage to themselves.
     pub(crate) fn is_pair(&self) -> bool {
         self.nodes.len() == 2 && self.figure.is_none()
@@ -137,7 +120,7 @@ impl Requirements {
         let mut grew = false;
         for node in scene.card_nodes() {
             let index = self.nodes.binary_search_by_key(&node.id, |needs| needs.id).unwrap_or_else(|index| {
-                self.nodes.insert(index, NodeNeeds::new(node, self.has_fixed_sizes));
+                self.nodes.insert(index, NodeNeeds::new(node));
                 grew = true;
                 index
             });
@@ -145,20 +128,18 @@ impl Requirements {
             grew |= needs.include_outline(node) | needs.props.include(node, scene);
             // The members of a large crowd are drawn without text.
             let has_text = scene.nodes.len() <= 40;
-            if !self.has_fixed_sizes {
-                grew |= (has_text || needs.status.is_empty() || node.queue.is_some())
-                    && needs.include_contents(node);
-                // Pressing a button mustn't move it, so the status that it leads to has room in advance.
-                for handle in scene.handles_on(node.id) {
-                    grew |= match handle.gesture {
-                        Gesture::Crash(_) => widen(&mut needs.status, tr!("crashed")),
-                        Gesture::Pause(_) => widen(&mut needs.status, tr!("paused")),
-                        _ => false,
-                    };
-                }
-            } else if has_text {
-                let ems = Font::regular(1.0).width(&node.status).ceil();
-                grew |= ems > STATUS_EMS.0 && raise(&mut self.status_ems, ems.min(STATUS_EMS.1));
+            grew |=
+                (has_text || needs.status.is_empty() || node.queue.is_some()) && needs.include_contents(node);
+            // Pressing a button mustn't move it, so the status that it leads to has room in advance.
+            for handle in scene.handles_on(node.id) {
+                grew |= match handle.gesture {
+                    Gesture::Crash(_) => widen(&mut needs.status, tr!("crashed")),
+                    Gesture::Pause(_) => widen(&mut needs.status, tr!("paused")),
+                    _ => false,
+                };
+            }
+            if node.takes_tools {
+                grew |= widen(&mut needs.status, tr!("crashed")) | widen(&mut needs.status, tr!("paused"));
             }
         }
         for link in &scene.links {
@@ -191,16 +172,16 @@ impl Requirements {
             | raise(&mut self.has_banner, scene.banner.is_some())
             | raise(&mut self.has_elapsed_time, scene.elapsed_since.is_some())
             | raise(&mut self.dots, scene.dots)
+            | raise(&mut self.has_tools, scene.has_tools)
     }
 
     fn include_messages(&mut self, scene: &Scene) -> bool {
-        let is_workbench = self.has_fixed_sizes;
-        let is_envelope = |message: &Message| is_workbench || message.prominence == Prominence::Envelope;
+        let is_envelope = |message: &Message| message.prominence == Prominence::Envelope;
         let live =
             scene.messages.iter().filter(|it| is_envelope(it) && !matches!(it.travel, Travel::Lost(..)));
         let mut grew = raise(&mut self.messages, live.count().min(MANY_MESSAGES));
         for message in scene.messages.iter().filter(|it| !matches!(it.travel, Travel::Lost(..))).take(200) {
-            if !is_workbench && message.prominence == Prominence::Hidden {
+            if message.prominence == Prominence::Hidden {
                 continue;
             }
             // While time stands still, a message that was caught on its way needs room too.
@@ -224,7 +205,7 @@ impl Requirements {
             if self.links.len() < 128 || self.links.contains_key(&ends) {
                 let link = self.links.entry(ends).or_default();
                 grew |= raise(&mut link.is_used, true);
-                if !scene.dots && !is_workbench && is_envelope(message) {
+                if !scene.dots && is_envelope(message) {
                     grew |= raise(&mut link.label_ems, EM.width(&message.label));
                     let labels = || traveling_with(scene, message).map(|it| &it.label);
                     if self.messages < MANY_MESSAGES && labels().any(|label| *label != message.label) {
@@ -256,10 +237,7 @@ impl Requirements {
 }
 
 impl NodeNeeds {
-    fn new(node: &Node, has_fixed_size: bool) -> NodeNeeds {
-        let mut props = PropNeeds::default();
-        // In a run that wasn't rehearsed, any node may get a crown or a timer.
-        (props.has_crown, props.has_timer) = (has_fixed_size, has_fixed_size);
+    fn new(node: &Node) -> NodeNeeds {
         NodeNeeds {
             id: node.id,
             key: node.key.clone(),
@@ -268,7 +246,7 @@ impl NodeNeeds {
             name: node.name.clone(),
             status: String::new(),
             status_word: String::new(),
-            props,
+            props: PropNeeds::default(),
             rows: vec![],
             widest_atom: None,
             row_count: 0,
@@ -291,7 +269,7 @@ impl NodeNeeds {
         self.rows.iter().any(|row| matches!(row.value, Value::Record(..)))
     }
 
-    /// Makes room for the name and the queue, which affect even a card of a fixed size.
+    /// Makes room for the name and the queue, which affect even a card in a crowd.
     fn include_outline(&mut self, node: &Node) -> bool {
         // Rounding keeps a growing queue from causing a new layout at every event.
         let round = |len: u32| len.next_multiple_of(len.next_power_of_two() / if len > 128 { 8 } else { 1 });

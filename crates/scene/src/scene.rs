@@ -139,6 +139,8 @@ pub struct Scene {
     pub handles: Vec<Handle>,
     /// Whether every link that is drawn has a menu, and so needs a button.
     pub has_menus: bool,
+    /// Whether the handles for faults are those of the sandbox's tools.
+    pub has_tools: bool,
     /// Whether messages are always drawn as dots.
     pub dots: bool,
     /// Whether time is paused for a decision.
@@ -180,6 +182,10 @@ pub struct Node {
     pub timer: Option<Timer>,
     /// The node's analog clock.
     pub dial: Option<Dial>,
+    /// The rate or offset of a wrong clock in the sandbox, such as "×4" or "+5 s". May be empty.
+    pub clock_badge: String,
+    /// Whether the card has a place for the handles of the sandbox's tools.
+    pub takes_tools: bool,
     /// The color of the ring that the observer draws on the ground.
     pub outline: Tone,
     /// Whether the card is marked as tappable.
@@ -324,7 +330,7 @@ pub struct Message {
     pub value: Option<String>,
     /// Whether the message is a reply. A reply's dot is hollow.
     pub is_reply: bool,
-    /// The attention that the message gets outside the workbench.
+    /// The attention that the message gets.
     pub prominence: Prominence,
     /// The message's position along its link.
     pub travel: Travel,
@@ -370,6 +376,11 @@ impl Scene {
         let (heading, text) = label.rsplit_once(' ')?;
         let column = graph.columns.iter().position(|it| it == heading)?;
         graph.vertices.iter().position(|it| usize::from(it.column) == column && it.card.text == text)
+    }
+
+    /// Returns `true` if the figure holds the button for a node's request with this label.
+    pub fn has_request_in_figure(&self, node: &Node, label: &str) -> bool {
+        self.has_loose_requests(node) || self.vertex_of(Gesture::Request(node.id, 0), label).is_some()
     }
 
     /// Returns the ring and the node's entry in it, if the node is a running member that can be moved.

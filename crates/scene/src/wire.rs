@@ -4,7 +4,7 @@ use crate::card::Form;
 use crate::envelope::Envelope;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::CardSlot;
-use crate::{Density, Font, Layout, Requirements};
+use crate::{Font, Layout, Requirements};
 
 /// The number of intervals in which a wire is tested against obstacles.
 const SAMPLES: u32 = 32;
@@ -239,7 +239,7 @@ pub(crate) fn label_size(font: Font, ems: f64) -> Point {
 /// Uses the room that the finished layout has to spare: attaches wires to the drawings, gives each direction an
 /// arc of its own, and makes envelopes large.
 pub(crate) fn add_arcs(layout: &mut Layout, needs: &Requirements) {
-    if layout.canvas.density == Density::Workbench || needs.draws_on_wires() {
+    if needs.draws_on_wires() {
         return;
     }
     let (area, font, mut obstacles) = (layout.regions.area, layout.message_font, layout.obstacles());

@@ -4,6 +4,7 @@
 
 mod columns;
 mod copies;
+pub(super) mod progress;
 
 use std::ops::Range;
 
@@ -20,7 +21,7 @@ use crate::layout::Dock;
 use crate::mark::{Align, Pen, Shape};
 use crate::picture::Picture;
 use crate::requirements::raise;
-use crate::{Casting, Density, Drag, Face, Font, Item, Key, Layout, MIN_TEXT_SIZE, Scene};
+use crate::{Casting, Drag, Face, Font, Item, Key, Layout, MIN_TEXT_SIZE, Scene};
 
 /// The fewest slots in a row, if they fit.
 const MIN_SLOTS: usize = 2;
@@ -59,6 +60,16 @@ fn describe(figure: Figure, scene: &mut Scene, casting: &Casting, _: Option<Drag
     for card in logs.rows.iter_mut().flat_map(|row| &mut row.slots).filter_map(|slot| slot.entry.as_mut()) {
         *card = colored(card, casting);
     }
+    // A lesson shows what is true, and the sandbox what each machine knows.
+    if !scene.has_tools {
+        logs.progress.clear();
+    }
+    for row in &mut logs.rows {
+        let Some(progress) = logs.progress.iter().find(|it| it.node == row.node) else { continue };
+        for (number, slot) in (logs.first..).zip(&mut row.slots) {
+            slot.entry.iter_mut().for_each(|card| card.solid = number <= progress.committed);
+        }
+    }
     scene.figure = Some(Figure::Logs(logs));
 }
 
@@ -82,7 +93,10 @@ fn leader_row<'l>(logs: &'l Logs, scene: &Scene) -> Option<&'l LogRow> {
 fn end(logs: &Logs, scene: &Scene) -> u64 {
     let used = logs.rows.iter().map(|row| logs.first + row.slots.len() as u64);
     let marked = logs.markers.iter().filter_map(|marker| marker.slot).chain(knob::last_stop(scene));
-    used.chain(marked.map(|slot| slot + 1))
+    // A leader's pointers reach one slot beyond its log.
+    let spare = u64::from(!logs.progress.is_empty());
+    used.map(|end| end + spare)
+        .chain(marked.map(|slot| slot + 1))
         .fold(logs.first + logs.columns.fixed_count().unwrap_or(0) as u64, u64::max)
 }
 
@@ -162,7 +176,7 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
     let tracks = header.take_bottom(needs.knobs_height());
     items.extend(knob::items(scene, tracks, dock.footer.y, grid.pitch, &|number| grid.x(number)));
     let mut layout = Box::new(layout.clone());
-    if dock.has_room_for_copies() && layout.canvas.density == Density::Lesson {
+    if dock.has_room_for_copies() {
         let copies = grid.copies(&layout);
         layout.figure_messages = copies.iter().map(|item| item.key).collect();
         items.extend(copies);
@@ -173,7 +187,7 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
 
 /// Leaves out the followers' wires unless they have faults or handles, because they would be a tangle.
 fn hide_idle_wires(layout: &mut Layout, logs: &Logs, scene: &Scene) {
-    if logs.rows.len() < 2 || layout.canvas.density == Density::Workbench {
+    if logs.rows.len() < 2 {
         return;
     }
     let leader = leader_row(logs, scene).map(|row| row.node);

@@ -16,8 +16,7 @@ use crate::mark::{Align, Pen, Shape};
 use crate::picture::Picture;
 use crate::requirements::raise;
 use crate::{
-    Casting, Density, Drag, Font, Item, Key, Layout, MIN_TEXT_SIZE, Message, Scene, Tone, Travel, messages,
-    waiting,
+    Casting, Drag, Font, Item, Key, Layout, MIN_TEXT_SIZE, Message, Scene, Tone, Travel, messages, waiting,
 };
 
 /// The fewest columns. Those without a round are faint.
@@ -164,9 +163,6 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
             let key = Key::Entry(*voter, index as u16, cell.answer.map_or(0, |answer| answer as u16 + 1));
             items.push(Item::decoration(key, "tally-cell", room, pen));
         }
-    }
-    if layout.canvas.density != Density::Lesson {
-        return Some((items, None));
     }
     let (requests, mut layout) = (place_requests(pending, layout, scene), Box::new(layout.clone()));
     layout.figure_messages = requests.iter().map(|item| item.key).collect();

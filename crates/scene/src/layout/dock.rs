@@ -23,7 +23,7 @@ use crate::geometry::{Point, Rect, point, rect};
 use crate::props::PropNeeds;
 use crate::requirements::NodeNeeds;
 use crate::wire::Wire;
-use crate::{Arrangement, Density, Font, annotations, figure};
+use crate::{Arrangement, Font, annotations, figure};
 
 /// The side of the largest drawing at the head of a row.
 const MAX_ART: f64 = 120.0;
@@ -178,10 +178,8 @@ impl Composer<'_> {
                 layout.wires.insert(*ends, wire);
             }
         }
-        // In the workbench, the rows are worth more than the cards' contents.
         let omits = |(node, slot): (&NodeNeeds, &CardSlot)| self.omits_contents(node, slot.style);
-        layout.flaws.omits_contents =
-            self.canvas.density == Density::Lesson && self.needs.nodes.iter().zip(&layout.cards).any(omits);
+        layout.flaws.omits_contents = self.needs.nodes.iter().zip(&layout.cards).any(omits);
         layout.dock = Some(dock);
         annotations::reserve_note_slots(&mut layout, self.needs);
         layout
@@ -219,7 +217,7 @@ impl Composer<'_> {
     fn place_below(&self, nodes: &[usize], mut strip: Rect) -> Option<Vec<CardSlot>> {
         let (pitch, mut cards) = (strip.width / nodes.len() as f64, vec![]);
         for &index in nodes {
-            let is_wide = self.needs.nodes[index].row_count > 0 && self.canvas.density == Density::Lesson;
+            let is_wide = self.needs.nodes[index].row_count > 0;
             let room = strip.take_left(pitch);
             let adapt = |mut style: card::Style| {
                 style.form = if is_wide { Form::Side } else { Form::Tall };
@@ -286,8 +284,7 @@ impl Composer<'_> {
             .or_else(|| self.best_style(nodes, point(room.x, head_pitch), &small))?;
         // The drawings line up, so a head without a button has no use for the width of one that has it.
         for (size, &index) in sizes.iter_mut().zip(nodes).filter(|_| style.form != Form::Tall) {
-            size.width =
-                style.measure(&self.needs.nodes[index], self.canvas.density, self.needs.status_ems()).width;
+            size.width = style.measure(&self.needs.nodes[index]).width;
         }
         let anchor = |size: Size| style.place(size, rect(0.0, 0.0, size.width, size.height));
         let left_reach = sizes.iter().map(|&size| anchor(size).x).fold(0.0, f64::max);
@@ -339,7 +336,7 @@ impl Composer<'_> {
     /// Returns the width of a node's card without its buttons and other props.
     fn bare_width(&self, index: usize, style: card::Style) -> f64 {
         let bare = NodeNeeds { props: PropNeeds::default(), ..self.needs.nodes[index].clone() };
-        style.measure(&bare, self.canvas.density, self.needs.status_ems()).width
+        style.measure(&bare).width
     }
 
     /// Takes the room for buttons out of a card's footprint, on each side that has none.
@@ -371,7 +368,6 @@ impl Composer<'_> {
         room: Point,
         adapt: &dyn Fn(card::Style) -> Option<card::Style>,
     ) -> Option<(card::Style, Vec<Size>)> {
-        let density = self.canvas.density;
         let screens = self.screen_sizes().iter().map(card::Style::for_screen);
         let styles: Vec<card::Style> = if nodes.iter().all(|&index| self.needs.nodes[index].has_screen()) {
             screens.collect()
@@ -379,8 +375,7 @@ impl Composer<'_> {
             card::styles(self.canvas).iter().filter_map(|style| adapt(style.sharing(room.x, 1))).collect()
         };
         styles.into_iter().find_map(|style| {
-            let measure =
-                |&index: &usize| style.measure(&self.needs.nodes[index], density, self.needs.status_ems());
+            let measure = |&index: &usize| style.measure(&self.needs.nodes[index]);
             let largest = nodes.iter().map(measure).reduce(|a, b| a.union(b, style))?;
             let fits = largest.width <= room.x && largest.height + largest.queue <= room.y;
             fits.then(|| (style, nodes.iter().map(|index| measure(index).union(largest, style)).collect()))

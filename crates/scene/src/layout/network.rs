@@ -15,7 +15,7 @@ use crate::props::Button;
 use crate::requirements::NodeNeeds;
 use crate::screen::ScreenSize;
 use crate::wire::{Bending, Wire, label_size};
-use crate::{Arrangement, Density, MIN_HANDLE_DISTANCE, Region, annotations, waiting};
+use crate::{Arrangement, MIN_HANDLE_DISTANCE, Region, annotations, waiting};
 
 /// The most links that are routed around cards and given room for labels.
 const MAX_ROUTED_WIRES: usize = 24;
@@ -166,24 +166,21 @@ impl Composer<'_> {
 
     /// Returns the styles to try for ordinary machines, each with one for the members of a crowd.
     fn machine_styles(&self) -> Vec<(Style, Style)> {
-        let (is_workbench, has_crowd) =
-            (self.canvas.density == Density::Workbench, self.in_crowd.contains(&true));
-        let is_cluster = *self.arrangement == Arrangement::Cluster && !is_workbench;
+        let has_crowd = self.in_crowd.contains(&true);
+        let is_cluster = *self.arrangement == Arrangement::Cluster;
         let max_art = self.canvas.width.min(self.canvas.height) * MAX_ART_SHARE;
         // A phone's machines leave a figure the room for what they say.
         let is_shared = self.canvas.is_phone() && self.needs.figure.is_some() && self.needs.nodes.len() > 2;
-        let max_art =
-            if is_workbench || has_crowd || is_shared { self.canvas.typical_art() } else { max_art };
+        let max_art = if has_crowd || is_shared { self.canvas.typical_art() } else { max_art };
         let mut styles = card::styles(self.canvas);
         styles.retain(|style| {
-            let shortens_values = is_workbench && style.is_narrow() && style.detail == Detail::Full;
             let has_form = match style.form {
                 Form::Tall | Form::Token => true,
                 Form::Row => !is_cluster,
                 // A drawing beside wide values would take the room that messages need.
                 Form::Side => !is_cluster && !self.needs.nodes.iter().any(NodeNeeds::has_wide_values),
             };
-            style.art <= max_art && !shortens_values && has_form
+            style.art <= max_art && has_form
         });
         styles.iter_mut().for_each(|style| style.has_disc = is_cluster);
         let style_in =
@@ -192,18 +189,13 @@ impl Composer<'_> {
             let all = CROWD_STYLES.iter().flat_map(|&crowd| styles.iter().map(move |&style| (style, crowd)));
             return all.step_by(if self.in_crowd.contains(&false) { 1 } else { styles.len() }).collect();
         }
-        if is_workbench && matches!(self.arrangement, Arrangement::Free(_)) {
-            // Cards that the learner drags may overlap, so they get the size that they'd have in a ring.
-            styles = Vec::from_iter(style_in(&self.with(&Arrangement::Ring).apply()).or(styles.pop()));
-        }
         // Another style would move the buttons.
         self.precedent.and_then(style_in).into_iter().chain(styles).map(|style| (style, style)).collect()
     }
 
-    /// Returns `true` if a card in this style leaves out the node's status or values. The workbench has an inspector
-    /// for the values.
+    /// Returns `true` if a card in this style leaves out the node's status or values.
     pub(super) fn omits_contents(&self, node: &NodeNeeds, style: Style) -> bool {
-        let has_values = node.row_count > 0 && self.canvas.density == Density::Lesson;
+        let has_values = node.row_count > 0;
         style.detail < if has_values { Detail::Values } else { Detail::Status }
     }
 
@@ -219,9 +211,6 @@ impl Composer<'_> {
                 flaws.undersize = (self.canvas.least_art() - machine.art) as usize;
                 flaws.is_compact = machine.art < self.canvas.typical_art() || machine.form != Form::Tall;
             }
-        }
-        if self.canvas.density == Density::Workbench {
-            (flaws.undersize, flaws.is_compact) = (0, false);
         }
         flaws
     }
@@ -296,7 +285,7 @@ impl Composer<'_> {
         let mut groups: Vec<(&str, Size)> = vec![];
         let mut sizes = vec![];
         for (node, style) in self.needs.nodes.iter().zip(styles) {
-            let size = style.measure(node, self.canvas.density, self.needs.status_ems());
+            let size = style.measure(node);
             sizes.push(size);
             let group = group_of(node);
             match groups.iter_mut().find(|(other, _)| *other == group) {
@@ -328,7 +317,7 @@ impl Composer<'_> {
             area = area.inflated(-self.region_padding());
             area.take_bottom(REGION_CAPTION_HEIGHT);
         }
-        let bounds = pattern.place(styles, sizes, area, self.canvas.density == Density::Workbench)?;
+        let bounds = pattern.place(styles, sizes, area)?;
         let slot = |index: usize| self.card_slot(index, bounds[index], styles[index], sizes[index]);
         let cards: Vec<CardSlot> = (0..bounds.len()).map(slot).collect();
         for (old, new) in self.precedent.iter().flat_map(|it| &it.cards).zip(&cards) {
@@ -374,11 +363,9 @@ impl Composer<'_> {
             let waiting_area = waiting::area_size(&layout, &self.needs.waiting_areas, *ends);
             let label = waiting_area.or(label);
             let in_cluster = ends.map(|id| layout.is_in_cluster(id));
-            // The workbench draws every link, and arcs between all pairs would be a tangle.
-            let is_tangle = self.canvas.density == Density::Workbench && self.links.len() > 3;
             let clears_discs = in_cluster.contains(&true) && !crosses_disc(&layout, *ends);
             let bending = match waiting_area {
-                _ if is_tangle || clears_discs || self.needs.card_margin > 0.0 => Bending::Never,
+                _ if clears_discs || self.needs.card_margin > 0.0 => Bending::Never,
                 // A message that waits on a detour would seem to be going nowhere.
                 Some(_) => Bending::AroundCards,
                 None => Bending::ForLabels,
@@ -386,7 +373,7 @@ impl Composer<'_> {
             let (wire, is_blocked) = Wire::route([from, to], label, &obstacles, self.regions.area, bending);
             layout.wires.insert(*ends, wire);
             // A cluster's client has only one of its wires at a time.
-            if is_tangle || in_cluster[0] != in_cluster[1] {
+            if in_cluster[0] != in_cluster[1] {
                 continue;
             }
             let (count, ems) = link.burst;

@@ -1,7 +1,5 @@
 //! Patterns for placing cards: tiers, rings and explicit positions.
 
-use std::ops::RangeInclusive;
-
 use super::MAX_GROUP;
 use crate::card::{Size, Style};
 use crate::geometry::{Point, Rect, heading, point, rect};
@@ -16,8 +14,6 @@ pub(crate) enum Pattern {
     Ring { members: Vec<usize>, hub: Option<usize>, clients: Vec<usize> },
     /// Positions as fractions of the area.
     Spread(Vec<Point>),
-    /// The same, but the cards may overlap while the learner can drag them.
-    Free(Vec<Point>),
     /// Blocks of as many rows as it takes, one above the other, or else side by side.
     Grid(Vec<Vec<usize>>),
     /// The middles of the drawings, in pixels. A card that would stick out of the area is pushed back in.
@@ -31,8 +27,6 @@ const MAX_CORRIDOR: f64 = 520.0;
 const MAX_SEPARATE_TIERS: usize = 4;
 /// The most nodes in a tier that keeps to one line.
 const MAX_UNWRAPPED: usize = 4;
-/// The numbers of servers that a cluster can have.
-const CLUSTER_SIZES: RangeInclusive<usize> = 3..=7;
 
 /// The places in the tall form of a ring of three to eight, in percent, clockwise from the top. A circle would waste
 /// the corners of so small a stage.
@@ -59,7 +53,7 @@ impl Pattern {
         let mut tiers = match (arrangement, servers.len()) {
             (Arrangement::Map(map), _) => return mapped(needs, &map.places(is_tall)),
             (Arrangement::Free(positions), _) => return Some(free(needs, positions)),
-            (Arrangement::Cluster, count) if !CLUSTER_SIZES.contains(&count) => return None,
+            (Arrangement::Cluster, count) if !Arrangement::CLUSTER_SIZES.contains(&count) => return None,
             (Arrangement::Cluster | Arrangement::Ring, 3..) => return Some(ring(servers, clients, is_tall)),
             (Arrangement::Auto, 3..=MAX_GROUP) if are_peers => return Some(ring(servers, clients, is_tall)),
             (Arrangement::Star, 5..) => {
@@ -138,7 +132,7 @@ fn free(needs: &Requirements, positions: &[NodePosition]) -> Pattern {
         Some(it) => point(f64::from(it.x) / 1e3, f64::from(it.y) / 1e3),
         None => point(0.5, 0.5).moved(on_circle(index, needs.nodes.len()), 0.5),
     };
-    Pattern::Free((0..needs.nodes.len()).map(place).collect())
+    Pattern::Spread((0..needs.nodes.len()).map(place).collect())
 }
 
 fn find(needs: &Requirements, name: &str) -> Option<usize> {
@@ -225,13 +219,7 @@ fn on_circle(index: usize, count: usize) -> Point {
 
 impl Pattern {
     /// Returns the cards' bounds, or `None` if they don't fit in `area`.
-    pub fn place(
-        &self,
-        styles: &[Style],
-        sizes: &[Size],
-        mut area: Rect,
-        may_overlap: bool,
-    ) -> Option<Vec<Rect>> {
+    pub fn place(&self, styles: &[Style], sizes: &[Size], mut area: Rect) -> Option<Vec<Rect>> {
         // Each box holds a card and its queue.
         let mut boxes: Vec<Rect> =
             sizes.iter().map(|size| rect(0.0, 0.0, size.width, size.height + size.queue)).collect();
@@ -276,14 +264,13 @@ impl Pattern {
                     *it = it.shifted(offset).kept_inside(area);
                 }
             }
-            Pattern::Spread(positions) | Pattern::Free(positions) => {
+            Pattern::Spread(positions) => {
                 boxes.iter_mut().zip(positions).for_each(|(it, at)| *it = spread(*it, *at, area))
             }
         }
         let needs_check = match self {
             Pattern::Tiers { .. } | Pattern::Grid(_) => false,
             Pattern::Ring { .. } | Pattern::Pinned(_) | Pattern::Spread(_) => true,
-            Pattern::Free(_) => !may_overlap,
         };
         if needs_check && !are_apart(&boxes, area) {
             return None;

@@ -223,7 +223,7 @@ impl Composer<'_> {
             }
             // If there is room, a clock keeps its size, whether or not it can be dragged in this step.
             node.props.has_knob = has_knob || !node.props.stacks_dial;
-            style.measure(&node, self.canvas.density, self.needs.status_ems())
+            style.measure(&node)
         });
         // The clocks are on the outside, away from the wire.
         left.props.is_mirrored = true;

@@ -2,8 +2,8 @@
 
 use faultline_model::{NodeId, Time};
 use faultline_scene::{
-    Canvas, Defect, Density, Dial, Frame, Gesture, Handle, Key, Mark, Planner, Rect, Requirements, Scene,
-    Shape, Staging, Timer, WINDOWS, check,
+    Canvas, Defect, Dial, Frame, Gesture, Handle, Key, Mark, Planner, Rect, Requirements, Scene, Shape,
+    Staging, Timer, WINDOWS, check,
 };
 
 use crate::fixtures::{self, text};
@@ -211,7 +211,7 @@ fn a_name_stays_with_its_machine_under_a_wide_bubble() {
     scene.handles = vec![request(0, "View my cart")];
     scene.nodes.iter_mut().for_each(|node| node.timer = None);
     for height in (200..340).step_by(20) {
-        let canvas = Canvas::new(390.0, f64::from(height), Density::Lesson);
+        let canvas = Canvas::new(390.0, f64::from(height));
         let marks = item(&mut staging.still(&scene, canvas), Key::Node(S1)).marks.clone();
         let art =
             marks.iter().find_map(|it| if let Shape::Art(art, ..) = it.shape { Some(art) } else { None });

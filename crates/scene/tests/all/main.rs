@@ -12,8 +12,8 @@ mod templates;
 
 use faultline_model::{Body, NodeId, Reason};
 use faultline_scene::{
-    Arrangement, Canvas, Defect, Density, Dial, Frame, Item, Key, Requirements, Scene, Shape, Staging,
-    Travel, WINDOWS, Window, check, frame, plan,
+    Arrangement, Canvas, Defect, Dial, Frame, Item, Key, Requirements, Scene, Shape, Staging, Travel,
+    WINDOWS, Window, check, frame, plan,
 };
 use fixtures::{chips, node, note, send, text};
 use proptest::prelude::*;
@@ -261,11 +261,11 @@ fn every_arrangement_keeps_all_nodes_on_the_stage_and_apart() {
     let (_, mut scene) = fixtures::cluster(5);
     scene.nodes.truncate(5);
     scene.nodes.push(node(5, "client", "C1", Body::Phone, "", vec![]));
-    let mut needs = Requirements::for_workbench();
+    let mut needs = Requirements::default();
     needs.include(&scene);
     for (width, height) in [(390.0, 400.0), (664.0, 300.0), (760.0, 400.0)] {
         for arrangement in Arrangement::all() {
-            let layout = plan(&needs, &arrangement, Canvas::new(width, height, Density::Workbench));
+            let layout = plan(&needs, &arrangement, Canvas::new(width, height));
             let centers: Vec<_> =
                 scene.nodes.iter().map(|node| layout.card(node.id).unwrap().center()).collect();
             for (index, center) in centers.iter().enumerate() {
@@ -277,15 +277,6 @@ fn every_arrangement_keeps_all_nodes_on_the_stage_and_apart() {
             }
         }
     }
-}
-
-#[test]
-fn freely_arranged_cards_are_no_larger_than_in_a_ring() {
-    let mut needs = Requirements::default();
-    needs.include(&fixtures::cluster(5).1);
-    let canvas = Canvas::new(760.0, 260.0, Density::Workbench);
-    let height = |arrangement| plan(&needs, &arrangement, canvas).card(NodeId(0)).unwrap().height;
-    assert_eq!(height(Arrangement::Free(vec![])), height(Arrangement::Ring));
 }
 
 #[test]
@@ -311,34 +302,6 @@ fn a_note_slot_has_room_for_each_of_its_speakers_notes() {
         scene.notes = vec![note(0, text)];
         assert_eq!(check(&staging.still(&scene, desktop())), []);
     }
-}
-
-#[test]
-fn the_workbench_layout_does_not_depend_on_what_the_nodes_hold() {
-    let canvas = Canvas { density: Density::Workbench, ..desktop() };
-    let (staging, mut scene) = fixtures::cluster(5);
-    let card = |scene: &Scene| item(&mut staging.still(scene, canvas), Key::Node(NodeId(3))).bounds;
-    let before = card(&scene);
-    scene.nodes[3].rows = vec![chips("log", &["x=1"; 30]), text("votes", "a very long value indeed")];
-    assert_eq!(card(&scene), before);
-}
-
-#[test]
-fn longer_values_do_not_make_the_workbench_lay_out_again() {
-    let (mut needs, mut scene) = (Requirements::for_workbench(), fixtures::pair().1);
-    needs.include(&scene);
-    scene.nodes[0].rows = vec![chips("sent", &["a much longer value"; 9])];
-    scene.nodes[0].status = "follower · term 10".to_owned();
-    assert!(!needs.include(&scene));
-}
-
-#[test]
-fn the_workbench_makes_room_for_a_long_status() {
-    let (mut staging, mut scene) = fixtures::pair();
-    staging.requirements = Requirements::for_workbench();
-    scene.nodes[0].status = "waiting for an acknowledgment".to_owned();
-    let mut frame = staging.still(&scene, Canvas { density: Density::Workbench, ..desktop() });
-    assert_ne!(item(&mut frame, Key::Node(NodeId(0))).clipped, Some(scene.nodes[0].status.clone()));
 }
 
 #[test]
@@ -473,12 +436,11 @@ proptest! {
         scene in random_scene(),
         arrangement in prop::sample::select(vec![Arrangement::Auto, Arrangement::Cluster, Arrangement::Rows, Arrangement::Ring, Arrangement::Star, Arrangement::Chain, Arrangement::Tiers(vec![])]),
         (width, height) in (300.0..1200.0, 240.0..800.0),
-        density in prop::sample::select(vec![Density::Lesson, Density::Workbench]),
-    ) {
+            ) {
         let mut needs = Requirements::default();
         needs.include(&scene);
         prop_assert!(!needs.include(&scene));
-        let defects = check(&frame(&plan(&needs, &arrangement, Canvas::new(width, height, density)), &scene, 100.0));
+        let defects = check(&frame(&plan(&needs, &arrangement, Canvas::new(width, height)), &scene, 100.0));
         prop_assert!(!defects.iter().any(|defect| matches!(defect, Defect::Overlap(..))), "{defects:?}");
     }
 }
