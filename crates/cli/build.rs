@@ -9,7 +9,7 @@ const ROOT: &str = "../..";
 /// Each directory to search, and the endings of the files to take from it.
 const SOURCES: [(&str, &[&str]); 3] = [
     ("content", &[".md", ".po", ".txt"]),
-    ("crates/protocols/src", &["/presentation.yaml"]),
+    ("crates/protocols/src", &["/presentation.yaml", ".txt"]),
     ("locales", &[".po"]),
 ];
 

@@ -23,9 +23,6 @@ pub struct ProtocolInfo {
     pub operations: Vec<OperationInfo>,
     /// The operations that servers accept from an administrator, which workloads never generate.
     pub admin_operations: Vec<OperationInfo>,
-    /// The figure that the sandbox draws.
-    #[serde(skip)]
-    pub figure: Option<faultline_model::FigureKind>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -143,6 +140,5 @@ pub(crate) fn describe<P: ProtocolDisplay>(overrides: &[(String, String)]) -> Pr
             .into_iter()
             .map(|form| OperationInfo { client: false, name: form.name, example: form.example })
             .collect(),
-        figure: P::SANDBOX_FIGURE,
     }
 }

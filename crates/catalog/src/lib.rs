@@ -8,6 +8,7 @@
 // Self-explanatory items are left undocumented.
 #![allow(missing_docs)]
 
+pub mod claims;
 pub mod digest;
 mod info;
 

@@ -20,6 +20,7 @@ mod markdown;
 mod presentation;
 mod resolve;
 mod rules;
+mod sandbox;
 mod scenarios;
 mod staging;
 mod step;
@@ -36,6 +37,7 @@ pub use form::schema;
 pub(crate) use front_matter::glossary_entries;
 pub use presentation::rule_card_of;
 pub use presentation::{casting_of, init_presentations};
+pub(crate) use sandbox::compile_sandbox;
 pub(crate) use translation::parse_po;
 pub use translation::{Translation, TranslationProblem};
 

@@ -3,6 +3,7 @@
 //! Only this repository's tools read these files. The web app fetches compiled lessons as JSON.
 
 mod repository;
+mod sandboxes;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -13,6 +14,7 @@ use faultline_i18n::Catalog;
 
 pub use self::repository::{Repository, fall_back_to, mount};
 use self::repository::{checkout, sorted_names};
+pub use self::sandboxes::{SandboxSource, sandbox, sandbox_sources};
 use crate::compiler::{
     CompileError, Translation, TranslationProblem, compile, glossary_entries, outline_entry, parse_po,
 };
@@ -230,9 +232,9 @@ pub fn lessons() -> Result<Vec<Lesson>, CompileError> {
 }
 
 /// Compiles the lesson, puzzle, incident or playground with the given slug, or returns `None` if it doesn't exist. The slug
-/// `<protocol>-playground` names a protocol's sandbox, even if that comes from a lesson's last step.
+/// `<protocol>-playground` names a protocol's playground, even if that comes from a lesson's last step.
 pub fn lesson(slug: &str) -> Option<Result<Lesson, CompileError>> {
-    let mut files = match originals(|_| true) {
+    let files = match originals(|_| true) {
         Ok(files) => files,
         Err(error) => return Some(Err(error)),
     };
@@ -240,10 +242,16 @@ pub fn lesson(slug: &str) -> Option<Result<Lesson, CompileError>> {
         return Some(file.compile());
     }
     let protocol = slug.strip_suffix("-playground")?;
+    playground_owner(protocol, files)?.map(|lesson| sandbox::find(protocol, [&lesson])).transpose()
+}
+
+/// Compiles the first of `files`, in course order, that has a playground of `protocol`.
+fn playground_owner(protocol: &str, mut files: Vec<LessonFile>) -> Option<Result<Lesson, CompileError>> {
     let (order, line) = (read_content_file("course.txt"), format!("protocol: {protocol}"));
     files.retain(|file| file.text.contains(&line) && !file.path.contains(PUZZLES_DIR));
     files.sort_by_key(|file| position(&order, file.slug()));
-    files.iter().find_map(|file| file.compile().map(|lesson| sandbox::find(protocol, [&lesson])).transpose())
+    let lacks_playground = |lesson: &Lesson| sandbox::playground_index(protocol, lesson).is_none();
+    files.iter().map(LessonFile::compile).find(|result| !result.as_ref().is_ok_and(lacks_playground))
 }
 
 /// Compiles a lesson in `language`, or in English if it has no such translation. Returns `None` if the lesson doesn't
@@ -266,11 +274,17 @@ pub fn glossary() -> Vec<glossary::Entry> {
 
 /// Returns the text of each protocol's `presentation.yaml`, by its slug.
 pub fn presentations() -> BTreeMap<String, String> {
-    let read = |slug: &str| {
-        let path = format!("crates/protocols/src/{}/presentation.yaml", slug.replace('-', "_"));
-        (slug.to_owned(), read_repository_file(&path))
-    };
+    protocol_files("presentation.yaml")
+}
+
+/// Returns the text of the file with this name in each protocol's folder, by the protocol's slug.
+fn protocol_files(name: &str) -> BTreeMap<String, String> {
+    let read = |slug: &str| (slug.to_owned(), read_repository_file(&protocol_path(slug, name)));
     faultline_catalog::protocols().iter().map(|entry| read(entry.slug)).collect()
+}
+
+fn protocol_path(slug: &str, name: &str) -> String {
+    format!("crates/protocols/src/{}/{name}", slug.replace('-', "_"))
 }
 
 /// Reads a file in `content/`, like [`read_repository_file`].

@@ -67,6 +67,13 @@ impl Labels {
         self.is_streaming() && !self.keeps_envelopes
     }
 
+    /// Returns these labels without hiding any timer, or any message that the protocol itself shows.
+    #[must_use]
+    pub fn revealed(mut self) -> Labels {
+        self.messages.retain(|(_, label)| !label.is_empty());
+        Labels { no_timers: false, ..self }
+    }
+
     /// Returns `true` unless the lesson hides this message.
     pub fn is_visible(&self, message: &InFlightMessage) -> bool {
         self.template_for(message).map_or(message.prominence != Prominence::Hidden, |label| !label.is_empty())

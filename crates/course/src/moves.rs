@@ -99,6 +99,12 @@ fn observed_stop(request: &ClientRequest, world: &dyn AnyWorld) -> Option<usize>
     request.stops.iter().position(|(value, _)| value.to_string() == observable.value)
 }
 
+/// Returns the value that a button sends next, if it has several.
+fn next_value(request: &ClientRequest, client: NodeId, world: &dyn AnyWorld) -> Option<String> {
+    let made = || world.history_of(client, usize::MAX).len();
+    (!request.values.is_empty()).then(|| request.values[made() % request.values.len()].clone())
+}
+
 impl FaultMove {
     /// The number of kinds of fault.
     const COUNT: usize = FaultMove::Partition as usize + 1;
@@ -369,15 +375,11 @@ impl Rules {
         match gesture {
             Gesture::Request(_, index) | Gesture::Slide(_, index) => {
                 let request = &self.requests[usize::from(index)];
+                let Some(client) = world.cast().find(&request.by) else { return vec![] };
                 let value = request.stops.get(stop).map(|(value, _)| value.to_string());
-                let operation =
-                    value.map_or_else(|| request.run.clone(), |value| request.run.replace('$', &value));
-                world
-                    .cast()
-                    .find(&request.by)
-                    .map(|node| Action::Invoke(node, operation))
-                    .into_iter()
-                    .collect()
+                let value = value.or_else(|| next_value(request, client, world));
+                let operation = value.map_or_else(|| request.run.clone(), |value| request.run.replace('$', &value));
+                vec![Action::Invoke(client, operation)]
             }
             Gesture::Deliver(id) => vec![Action::Deliver(id)],
             Gesture::Catch(id) => vec![Action::Catch(id)],

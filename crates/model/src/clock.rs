@@ -69,15 +69,17 @@ fn to_local(duration: Duration, rate_ppm: i32) -> Duration {
     if rate_ppm == 0 {
         return duration;
     }
-    // Use i128 because a year in microseconds times two million overflows 64 bits.
+    // Use i128 because a year in microseconds times four million overflows 64 bits.
     Duration(
         (i128::from(duration.0) * i128::from(MILLION + i64::from(rate_ppm)) / i128::from(MILLION)) as u64,
     )
 }
 
 impl Clock {
-    /// The largest supported drift, in parts per million. Clocks run at 0.1 to 1.9 times true speed.
-    pub const MAX_DRIFT_PPM: i32 = 900_000;
+    /// The drift of the slowest clock, in parts per million: a tenth of true speed.
+    pub const MIN_DRIFT_PPM: i32 = -900_000;
+    /// The drift of the fastest clock, in parts per million: four times true speed.
+    pub const MAX_DRIFT_PPM: i32 = 3_000_000;
 
     /// The slew rate in parts per million. One twelfth is the default of chrony's `maxslewrate`, and is
     /// small enough that the clock never runs backward.
@@ -175,10 +177,10 @@ impl Clock {
         self.jumps = Some(self.jumps.unwrap_or(0).saturating_add(delta));
     }
 
-    /// Sets the drift from `now` on, clamped to [`Clock::MAX_DRIFT_PPM`]. An active slew continues.
+    /// Sets the drift from `now` on, clamped to the supported range. An active slew continues.
     pub fn set_drift(&mut self, now: Time, drift: i32) {
         self.rebase(now);
-        self.drift = drift.clamp(-Self::MAX_DRIFT_PPM, Self::MAX_DRIFT_PPM);
+        self.drift = drift.clamp(Self::MIN_DRIFT_PPM, Self::MAX_DRIFT_PPM);
     }
 
     /// Gradually shifts the reading by `delta` microseconds (±2 µs), adjusting the rate by
@@ -229,6 +231,15 @@ mod tests {
         clock.set_drift(Time(100_000), 0);
         assert_eq!(clock.local(Time(100_000)), Time(150_000));
         assert_eq!(clock.offset(Time(200_000)), 50_000);
+    }
+
+    #[test]
+    fn rate_ranges_from_a_tenth_to_four_times() {
+        for (drift, reading) in [(i32::MIN, 100), (i32::MAX, 4_000)] {
+            let mut clock = Clock::default();
+            clock.set_drift(Time::ZERO, drift);
+            assert_eq!(clock.monotonic(Time(1_000)), Time(reading));
+        }
     }
 
     #[test]

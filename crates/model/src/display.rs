@@ -82,8 +82,6 @@ pub trait ProtocolDisplay: Protocol {
         None
     }
 
-    /// The figure that the sandbox draws, if any. It must work with any knobs and after any faults.
-    const SANDBOX_FIGURE: Option<FigureKind> = None;
 
     /// Returns the figure of the given kind, if the protocol has one. A figure shows state across nodes, such
     /// as their logs.

@@ -61,6 +61,11 @@ pub struct Member {
 }
 
 impl Member {
+    /// Returns the name that the protocol gave the node, whether or not it has been renamed.
+    pub fn original_name(&self) -> &str {
+        self.original_name.as_ref().unwrap_or(&self.name)
+    }
+
     /// Creates a server.
     pub fn new(name: impl Into<String>, role: &'static str) -> Member {
         Member { name: name.into(), original_name: None, role, kind: Kind::Server, has_left: false }

@@ -60,10 +60,10 @@ pub use extensions::{ByzantineBehavior, Membership, SearchHints};
 pub use figure::{
     Attempt, Axis, Bar, Breaker, BreakerState, CallTier, CallTree, Countdown, Curve, EventArrow, Events,
     Figure, FigureKind, Graph, GraphEdge, Histogram, IntervalRow, Intervals, Lane, Lanes, Letter, Limits,
-    Locks, LogColumns, LogMarker, LogRow, LogSlot, Logs, Meter, Network, NodeEvent, NodeSet, Observable,
-    Party, Pulse, QueueRow, QueueUser, QueuedRequest, Queues, Rate, Resource, Ring, RingArrow, RingKey,
-    RingMember, StampAxis, StampedEvent, Stamps, Suspicion, SuspicionCurve, Tally, TallyAnswer, TallyCell,
-    TallyRound, UserPlace, Vectors, Vertex, Wrapping,
+    Locks, LogColumns, LogMarker, LogProgress, LogRow, LogSlot, Logs, Meter, Network, NodeEvent, NodeSet,
+    Observable, Party, Pulse, QueueRow, QueueUser, QueuedRequest, Queues, Rate, Resource, Ring, RingArrow,
+    RingKey, RingMember, StampAxis, StampedEvent, Stamps, Suspicion, SuspicionCurve, Tally, TallyAnswer,
+    TallyCell, TallyRound, UserPlace, Vectors, Vertex, Wrapping,
 };
 pub use hash::StableHasher;
 pub use history::History;

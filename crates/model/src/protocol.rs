@@ -117,6 +117,13 @@ pub trait Protocol: Clone + Debug + Hash + Serialize + 'static {
         None
     }
 
+    /// Returns `true` if clients offer the operations that are declared for the role "directed", whose `{server}` the
+    /// user chooses. Workloads never generate them.
+    fn offers_directed_operations(params: &Self::Params) -> bool {
+        let _ = params;
+        false
+    }
+
     /// Returns `true` if servers accept the operations that are declared for the role "administrator". Menus
     /// offer these, but workloads never generate them.
     fn accepts_admin_operations(params: &Self::Params) -> bool {

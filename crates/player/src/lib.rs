@@ -45,6 +45,7 @@ mod summary_map;
 pub mod task;
 #[cfg(test)]
 mod tests;
+pub mod tools;
 mod watcher;
 
 pub use command::{Command, Feedback};

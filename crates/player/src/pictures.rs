@@ -3,14 +3,15 @@
 use std::sync::Arc;
 
 use faultline_course::Lesson;
-use faultline_scene::{Canvas, Density, Frame, Item, Key};
+use faultline_course::sandbox::Sandbox;
+use faultline_scene::{Canvas, Frame, Item, Key};
 
 use crate::rehearsal::{Driver, Still, closing_still, rehearse};
 
 /// The canvas that a picture is laid out for, before it's cropped.
-const CANVAS: Canvas = Canvas::new(480.0, 340.0, Density::Lesson);
+const CANVAS: Canvas = Canvas::new(480.0, 340.0);
 /// The canvas for a picture whose figure doesn't fit on the usual one.
-const TALL_CANVAS: Canvas = Canvas::new(480.0, 420.0, Density::Lesson);
+const TALL_CANVAS: Canvas = Canvas::new(480.0, 420.0);
 /// The space around a cropped picture, in pixels.
 const MARGIN_PX: f64 = 6.0;
 
@@ -20,8 +21,9 @@ pub fn of_lesson(lesson: Lesson) -> Option<Frame> {
     closing_still(&lesson).or_else(|| opening(&lesson, 0)).map(draw)
 }
 
-/// Draws a protocol's playground after its first dare. Returns `None` if that can't be played.
-pub fn of_playground(mut lesson: Lesson) -> Option<Frame> {
+/// Draws a protocol's sandbox after its first dare. Returns `None` if that can't be played.
+pub fn of_sandbox(sandbox: &Sandbox) -> Option<Frame> {
+    let mut lesson = sandbox.situations.first()?.clone();
     // A rehearsal skips the dares that have no solution.
     for dare in lesson.steps.first_mut()?.goals.iter_mut().skip(1) {
         (dare.solution, dare.wrong_path, dare.mistakes) = Default::default();
@@ -101,7 +103,7 @@ mod tests {
 
     #[test]
     fn cards_show_the_machines_without_handles_or_commentary() {
-        for frame in [of_lesson(load("raft-elections")), of_playground(load("raft-playground"))] {
+        for frame in [of_lesson(load("raft-elections")), of_sandbox(&content::sandbox("raft", "").unwrap().unwrap())] {
             let frame = frame.unwrap();
             let keys: Vec<Key> = frame.items.iter().chain(&frame.moving).map(|item| item.key).collect();
             assert!(keys.iter().any(|key| matches!(key, Key::Node(_))), "{keys:?}");

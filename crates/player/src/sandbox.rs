@@ -1,13 +1,18 @@
-//! Fits a sandbox to a run with other settings, from the workbench, a link or the API.
+//! Makes a playground for any run: one of a sandbox's, one from a link, the API or the model checker, or a lesson's.
+
+mod assumptions;
+mod picture;
+mod recast;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
-use faultline_course::{
-    Arrangement, Block, Casting, FaultMove, Inline, Labels, Lesson, Playground, Rules, Setting, Settings,
-    Stage, Step,
-};
-use faultline_i18n::{tr, translate};
-use faultline_sim::Scenario;
+use faultline_course::sandbox::{Sandbox, extract};
+use faultline_course::{Arrangement, Casting, ClientRequest, FaultMove, Labels, Lesson, Playground, Rules, Settings, Stage, Step};
+use faultline_i18n::tr;
+use faultline_sim::{Scenario, Timeline};
 
+pub use self::assumptions::broken_assumptions;
+pub use self::picture::restage;
+use self::recast::{recast, show_clients};
 use crate::prepare::prepare_setup;
 
 /// Returns a protocol's run with every knob at its default.
@@ -15,50 +20,89 @@ pub fn default_scenario(info: &ProtocolInfo) -> Scenario {
     Scenario { protocol: info.slug.to_owned(), nodes: info.nodes as u16, seed: 42, ..Scenario::default() }
 }
 
-/// Returns the sandbox in which to play `scenario`.
+/// Returns the playground in which to play `scenario`.
 ///
-/// With only another seed, that's `authored`. With other knobs, it keeps its look, its handles and its setup, but not
-/// what it says. With other machines, or a run that didn't start in a lesson or a playground, it keeps nothing.
-pub fn adapt(authored: &Lesson, scenario: &Scenario) -> Lesson {
-    let set = scenario.overrides.iter().cloned().map(|(knob, value)| Setting { knob, value }).collect();
-    let (protocol, nodes, seed) = (scenario.protocol.clone(), scenario.nodes, scenario.seed);
-    let mut lesson = Lesson { protocol, nodes, seed, set, ..authored.clone() };
-    let setup = |lesson: &Lesson| prepare_setup(lesson, 0, &Settings::default()).ok().map(|run| run.timeline);
-    let is_related = scenario.lesson.is_some() && lesson.protocol == authored.protocol;
-    let has_same_cast = is_related
-        && setup(&lesson).zip(setup(authored)).is_some_and(|(a, b)| a.world().cast() == b.world().cast());
-    let is_subset = |a: &Lesson, b: &Lesson| a.set.iter().all(|setting| b.set.contains(setting));
-    if has_same_cast && is_subset(&lesson, authored) && is_subset(authored, &lesson) {
-        return lesson;
+/// With only another seed, that's the situation that it names. With other knobs or another size, it has no dares. If
+/// it names none, or that one's setup doesn't suit its settings, it starts from nothing. It always has the sandbox's
+/// look and requests.
+pub fn adapt(sandbox: &Sandbox, scenario: &Scenario) -> Lesson {
+    // Only the default situation is written for every size.
+    let fits = |index: usize| sandbox.situations[index].nodes == scenario.nodes;
+    let situation = sandbox.situation_of(scenario).map(|index| if fits(index) { index } else { 0 });
+    let authored = &sandbox.situations[situation.unwrap_or(0)];
+    let mut lesson = fit(authored, scenario);
+    let is_variant = lesson.nodes != authored.nodes || !lesson.changed_knobs(authored).is_empty();
+    let is_as_authored = !is_variant && lesson.seed == authored.seed;
+    let has_setup = situation.is_some() && (is_as_authored || setup(&lesson).is_some());
+    if !has_setup {
+        start_from_nothing(&mut lesson);
+        catalog::cast(scenario).iter().for_each(|cast| show_clients(&mut lesson, cast));
+    } else if is_variant {
+        lesson.slug += Sandbox::VARIANT_SUFFIX;
+        lesson.steps[0].goals.clear();
     }
+    if situation.is_none() && lesson.changed_knobs(authored).iter().any(|knob| knob == "latency") {
+        // The speed was chosen for the sandbox's own network.
+        lesson.steps[0].per_second = None;
+    }
+    restage(lesson)
+}
 
-    let info = catalog::describe(&lesson.protocol).ok();
-    let claim = info.as_ref().map_or("", |info| translate(info.claim));
-    let mut step = Step {
-        title: tr!("Your own run").to_owned(),
-        prose: vec![Block::Paragraph(vec![Inline::Text(claim.to_owned())])],
-        ..Step::default()
-    };
-    if has_same_cast {
-        // The dares that have been met are saved under the authored slug.
-        lesson.slug += "-variant";
-        let own = lesson.steps.swap_remove(0);
-        (step.stage, step.layout, step.casting, step.labels) =
-            (own.stage, own.layout, own.casting, own.labels);
-        (step.per_second, step.chart, step.card_lines) = (own.per_second, own.chart, own.card_lines);
-        step.playground = own.playground.map(|playground| Playground { controls: vec![], ..playground });
-    } else {
-        let budget = [FaultMove::Catch, FaultMove::Crash, FaultMove::Partition]
-            .map(|fault| (fault, Rules::UNLIMITED))
-            .to_vec();
-        (lesson.slug, step.stage) = (String::new(), Some(Stage::default()));
-        step.playground =
-            Some(Playground { rules: Rules { budget, ..Rules::default() }, ..Playground::default() });
-        lesson.card.lines.clear();
-        // Only the code for the page's own figure has been fetched.
-        let figure = info.filter(|info| info.slug == authored.protocol).and_then(|info| info.figure);
-        (lesson.casting, lesson.labels) = (Casting { figure, ..Casting::default() }, Labels::default());
-        lesson.layout = Arrangement::Auto;
+/// Returns a playground without goals that looks like a lesson's step, and that can adopt `timeline`, one of its runs.
+/// An index past the last step selects that step.
+pub fn of_step(lesson: &Lesson, step: usize, timeline: &Timeline) -> Lesson {
+    let mut base = extract(lesson, step.min(lesson.steps.len() - 1));
+    (base.casting, base.layout) = (base.casting_at(0), base.layout_at(0).clone());
+    base.labels = base.labels_at(0).revealed();
+    let own = base.steps.remove(0);
+    let playground = own.playground.clone().unwrap_or_else(|| {
+        let Rules { requests, timers, .. } = own.turn_rules().cloned().unwrap_or_default();
+        let requests = requests.into_iter().map(|it| ClientRequest { times: Rules::UNLIMITED, ..it }).collect();
+        let hidden = base.casting.parts.iter().filter_map(|(key, part)| Some((key.clone(), part.hidden?))).collect();
+        let rules = Rules { requests, timers, hidden, ..plain_rules() };
+        Playground { rules, dots: own.per_second.is_some(), ..Playground::default() }
+    });
+    let Step { title, stage, per_second, chart, .. } = own;
+    let step = Step { title, stage, per_second, chart, playground: Some(playground), ..Step::default() };
+    let mut fitted = fit(&Lesson { slug: String::new(), steps: vec![step], puzzle: None, ..base }, timeline.scenario());
+    // A dial or a follow-up can have a setup of its own.
+    let begins_run = |setup: Timeline| setup.len() <= timeline.len() && timeline.interventions().starts_with(setup.interventions());
+    if !setup(&fitted).is_some_and(begins_run) {
+        fitted.steps[0].stage = Some(Stage::default());
     }
-    Lesson { steps: vec![step], ..lesson }
+    restage(fitted)
+}
+
+/// Gives a playground the settings of `scenario`, and keeps as much of the rest as still applies.
+fn fit(authored: &Lesson, scenario: &Scenario) -> Lesson {
+    let mut lesson = authored.clone();
+    lesson.set_scenario(scenario);
+    if lesson.protocol != authored.protocol {
+        (lesson.casting, lesson.labels, lesson.layout) = (Casting::default(), Labels::default(), Arrangement::Auto);
+        lesson.card.lines.clear();
+        let playground = Some(Playground { rules: plain_rules(), ..Playground::default() });
+        lesson.steps = vec![Step { playground, stage: Some(Stage::default()), ..Step::default() }];
+    } else if let (Ok(old), Ok(new)) = (catalog::cast(&authored.scenario(&Settings::default())), catalog::cast(scenario))
+        && old != new
+    {
+        recast(&mut lesson, &old, &new);
+    }
+    lesson.remove_stale_controls(authored);
+    lesson
+}
+
+fn start_from_nothing(lesson: &mut Lesson) {
+    (lesson.slug, lesson.title) = (String::new(), tr!("Your own run").to_owned());
+    let step = &mut lesson.steps[0];
+    (step.title, step.stage, step.goals) = (lesson.title.clone(), Some(Stage::default()), vec![]);
+}
+
+fn setup(lesson: &Lesson) -> Option<Timeline> {
+    prepare_setup(lesson, 0, &Settings::default()).ok().map(|run| run.timeline)
+}
+
+/// Returns the rules of a playground that no author wrote.
+fn plain_rules() -> Rules {
+    let faults = [FaultMove::Catch, FaultMove::Crash, FaultMove::Partition];
+    Rules { budget: faults.map(|fault| (fault, Rules::UNLIMITED)).to_vec(), ..Rules::default() }
 }

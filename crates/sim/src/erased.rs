@@ -12,7 +12,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-use faultline_model::{
+use faultline_model::{Kind, 
     Annotation, Cast, Citations, Correction, Duration, Member, MessageLabel, Metadata, NodeEnv, NodeId,
     NodeSummary, OpForm, OpId, Reason, Renaming, Rng, StableHasher, Time, TimerChange,
 };
@@ -138,8 +138,8 @@ pub(crate) trait AnyProtocol: Any {
 
     /// Returns the operations that a role accepts.
     fn forms(&self, role: &str) -> Vec<OpForm>;
-    /// Returns the operations that servers accept from an administrator.
-    fn admin_forms(&self) -> Vec<OpForm>;
+    /// Returns the operations that are only made by hand: an administrator's on a server, and directed ones on a client.
+    fn manual_forms(&self, kind: Kind) -> Vec<OpForm>;
     fn parse_operation(&self, text: &str) -> Result<Rc<dyn Value>, String>;
     /// Sets a live knob. On failure, nothing changes.
     fn tune(&mut self, knob: &str, value: &str) -> Result<(), String>;

@@ -203,6 +203,10 @@ fn describe_setting(cast: &Cast, node: &str, link: &str, action: &Action) -> Opt
         Action::Skew(_, micros) => {
             tr!("{node}’s clock is set {offset} behind true time", offset = magnitude(micros))
         }
+        // Whole quarters of true speed are easier to read as a rate.
+        Action::Drift(_, ppm) if ppm % 250_000 == 0 => {
+            tr!("{node}’s clock now runs at {percent}% of true speed", percent = 100 + ppm / 10_000)
+        }
         Action::Drift(_, ppm @ 0..) => tr!("{node}’s clock now gains {ppm} µs per second"),
         Action::Drift(_, ppm) => {
             tr!("{node}’s clock now loses {ppm} µs per second", ppm = ppm.unsigned_abs())

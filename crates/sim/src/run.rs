@@ -4,7 +4,7 @@
 //! links and files, so [`Run::validate`] bounds every field.
 
 use faultline_i18n::tr;
-use faultline_model::{Duration, NodeId, Time};
+use faultline_model::{Clock, Duration, NodeId, Time};
 use serde::{Deserialize, Serialize};
 
 use crate::Action;
@@ -218,10 +218,8 @@ pub(crate) fn check_action(action: &Action) -> Result<(), String> {
         Action::Bandwidth(_, _, Some(bandwidth)) if !bandwidth.is_valid() => {
             Err("has a bandwidth outside the range 1B/s to 1000GB/s".to_owned())
         }
-        Action::Drift(_, ppm)
-            if ppm.unsigned_abs() > faultline_model::Clock::MAX_DRIFT_PPM.unsigned_abs() =>
-        {
-            Err(format!("has a drift beyond ±{} ppm", faultline_model::Clock::MAX_DRIFT_PPM))
+        Action::Drift(_, ppm) if !(Clock::MIN_DRIFT_PPM..=Clock::MAX_DRIFT_PPM).contains(ppm) => {
+            Err(format!("has a drift outside the range {} to {} ppm", Clock::MIN_DRIFT_PPM, Clock::MAX_DRIFT_PPM))
         }
         Action::Slow(_, percent) | Action::DiskSlow(_, percent)
             if !(1..=Run::MAX_SLOWDOWN_PERCENT).contains(percent) =>

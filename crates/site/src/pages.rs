@@ -23,7 +23,7 @@ use std::fmt::Write as _;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_course::{
-    Block, CompileError, Inline, Lesson, SITE_LINKS, Step, content, footer_links, sandbox,
+    Block, CompileError, Inline, Lesson, SITE_LINKS, Step, content, footer_links,
 };
 use faultline_i18n::msg;
 use faultline_model::KnobKind;
@@ -74,20 +74,16 @@ pub fn pages(build: BuildInfo<'_>) -> Result<Vec<Page>, CompileError> {
     }
     let playgrounds = content::playgrounds()?;
     let mut sandbox_lessons = vec![];
+    let sources = content::sandbox_sources(lessons.iter().chain(&playgrounds))?;
     for entry in catalog::protocols() {
         let info = catalog::describe(entry.slug).expect("the slug comes from the catalog");
         let mut data = vec![];
-        let has_playground = |lesson: &&Lesson| sandbox::playground_index(info.slug, lesson).is_some();
-        if let Some(lesson) = lessons.iter().chain(&playgrounds).find(has_playground) {
-            let versions = [vec![lesson.clone()], translate(lesson, &translations)?].concat();
-            let mut versions: Vec<_> =
-                versions.iter().filter_map(|it| sandbox::find(info.slug, [it])).collect();
-            // A playground can be translated without the lesson that it ends.
-            if versions[0].slug != lesson.slug {
-                versions.extend(translate(&versions[0], &translations)?);
+        if let Some(source) = sources.iter().find(|it| it.sandbox.protocol == info.slug) {
+            let translated = source.translate(&translations)?.into_iter().map(|(sandbox, _)| sandbox);
+            for mut version in translated.chain([source.sandbox.clone()]) {
+                data.push((data_file_name(&version.situations[0]), to_json(&version)));
+                sandbox_lessons.push(version.situations.swap_remove(0));
             }
-            data.extend(versions.iter().map(data_file));
-            sandbox_lessons.extend(versions);
         }
         let sandbox = Page {
             path: format!("sandbox/{}/", info.slug),
@@ -205,12 +201,11 @@ fn translate(lesson: &Lesson, files: &[content::LessonFile]) -> Result<Vec<Lesso
 
 /// Returns the name and the content of the file from which the app reads a lesson.
 pub(crate) fn data_file(lesson: &Lesson) -> DataFile {
-    let name = if lesson.lang.is_empty() {
-        "lesson.json".to_owned()
-    } else {
-        format!("lesson.{}.json", lesson.lang)
-    };
-    (name, to_json(&for_learners(lesson)))
+    (data_file_name(lesson), to_json(&for_learners(lesson)))
+}
+
+fn data_file_name(lesson: &Lesson) -> String {
+    if lesson.lang.is_empty() { "lesson.json".to_owned() } else { format!("lesson.{}.json", lesson.lang) }
 }
 
 /// Returns a lesson without the parts that only the build reads, which would add to every learner's download.
@@ -224,8 +219,8 @@ fn for_learners(lesson: &Lesson) -> Lesson {
     }
 }
 
-fn to_json(lesson: &Lesson) -> Vec<u8> {
-    serde_json::to_vec(lesson).expect("a lesson has only string keys")
+fn to_json(data: &impl serde::Serialize) -> Vec<u8> {
+    serde_json::to_vec(data).expect("a lesson has only string keys")
 }
 
 fn lesson_page(path: String, lesson: &Lesson, html: String, data: Vec<DataFile>) -> Page {

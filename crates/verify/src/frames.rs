@@ -1,5 +1,7 @@
 //! Draws the stills of a rehearsal and collects their layout defects, for `faultline frames` and the frame check.
 
+pub mod sandbox;
+
 use std::fmt;
 use std::sync::Arc;
 
@@ -186,18 +188,22 @@ pub fn collect_defects(
 ) {
     for (still, frame) in stills.iter().zip(frames) {
         for defect in standard.defects(still, frame, window) {
-            let index = groups.iter().position(|group| group.defect == defect).unwrap_or_else(|| {
-                groups.push(DefectGroup { defect, windows: vec![], stills: vec![] });
-                groups.len() - 1
-            });
-            let group = &mut groups[index];
-            if !group.windows.contains(&window) {
-                group.windows.push(window);
-            }
-            if !group.stills.contains(&still.name) {
-                group.stills.push(still.name.clone());
-            }
+            add_defect(groups, defect, window, &still.name);
         }
+    }
+}
+
+fn add_defect(groups: &mut Vec<DefectGroup>, defect: String, window: Window, still: &str) {
+    let index = groups.iter().position(|group| group.defect == defect).unwrap_or_else(|| {
+        groups.push(DefectGroup { defect, windows: vec![], stills: vec![] });
+        groups.len() - 1
+    });
+    let group = &mut groups[index];
+    if !group.windows.contains(&window) {
+        group.windows.push(window);
+    }
+    if !group.stills.iter().any(|name| name == still) {
+        group.stills.push(still.to_owned());
     }
 }
 

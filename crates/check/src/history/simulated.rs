@@ -58,7 +58,7 @@ fn parse_call(text: &str) -> Result<Call, HistoryErrorKind> {
     let (key, command) = match words[..] {
         ["read" | "get", key] => (key, Command::Read),
         ["delete", key] => (key, Command::Delete),
-        ["write" | "put", assignment] => {
+        ["write" | "put", assignment] | ["write", "at", _, assignment] => {
             let (key, value) = assignment.split_once('=').ok_or_else(unsupported)?;
             (key, Command::Write(value.into()))
         }

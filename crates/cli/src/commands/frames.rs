@@ -4,11 +4,11 @@ use std::fmt::Write;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use faultline_course::sandbox::Sandbox;
 use faultline_course::{Lesson, content, plain_text};
 use faultline_model::text::escape;
-use faultline_player::rehearsal::Still;
 use faultline_scene::{Frame, MAIN_WINDOWS, Planner, WINDOWS, Window, WindowMode};
-use faultline_verify::frames::{self, DefectGroup, Part, Standard};
+use faultline_verify::frames::{self, DefectGroup, Part, Standard, sandbox};
 use miette::{IntoDiagnostic, Result, miette};
 use serde::Serialize;
 
@@ -27,6 +27,10 @@ const WINDOW_EXTENTS: std::ops::RangeInclusive<u32> = 240..=8_000;
 pub struct Args {
     /// The lesson's slug or file.
     lesson: String,
+    /// Draw the sandbox of the protocol with that slug instead, in the default windows: each situation and the ends of its
+    /// range of servers, with every tool.
+    #[arg(long, conflicts_with_all = ["size", "all_sizes", "step"])]
+    sandbox: bool,
     /// The size of the browser window. Add `-embed` for an embedded lesson, or `-present` for presentation mode. Can be
     /// repeated (default: 390x664, 1366x650 and 700x560-embed).
     #[arg(long, value_name = "WxH", value_parser = parse_window)]
@@ -47,7 +51,7 @@ pub struct Args {
 
 #[derive(Serialize)]
 struct StepReport {
-    /// "step", or "quiz" for the run of a quiz question.
+    /// "step", "situation", or "quiz" for the run of a quiz question.
     part: &'static str,
     step: usize,
     title: String,
@@ -57,13 +61,17 @@ struct StepReport {
 
 /// Draws and checks the frames. Fails if any has a defect.
 pub fn run(args: &Args, json: bool) -> Result<Outcome> {
-    let lesson = load_lesson(&args.lesson)?;
     let reports = match args.lang.as_deref().filter(|lang| *lang != "en") {
+        Some(lang) if args.sandbox => {
+            let translated = load_sandbox(&args.lesson, lang)?;
+            language::with_interface(lang, || draw_sandbox(&translated, args))??
+        }
         Some(lang) => {
-            let translated = translate(&lesson, lang)?;
+            let translated = translate(&load_lesson(&args.lesson)?, lang)?;
             language::with_interface(lang, || draw_lesson(translated, args))??
         }
-        None => draw_lesson(lesson, args)?,
+        None if args.sandbox => draw_sandbox(&load_sandbox(&args.lesson, "en")?, args)?,
+        None => draw_lesson(load_lesson(&args.lesson)?, args)?,
     };
     let defect_count: usize = reports.iter().map(|report| report.defects.len()).sum();
     if json {
@@ -152,7 +160,9 @@ fn draw_lesson(lesson: Lesson, args: &Args) -> Result<Vec<StepReport>> {
             for (still, frame) in stills.iter().zip(&drawn) {
                 let name = format!("{part}-{step}-{}-{window}.svg", still.name);
                 write_file(dir, &name, frame.to_document(STYLE).as_bytes())?;
-                sheet.push_str(&figure(still, frame, &standard.defects(still, frame, window)));
+                let caption =
+                    format!("<b>{}</b> after {:.1} s", escape(&still.name), still.elapsed_ms / 1_000.0);
+                sheet.push_str(&figure(caption, frame, &standard.defects(still, frame, window)));
             }
         }
         reports.push(StepReport {
@@ -171,9 +181,52 @@ fn draw_lesson(lesson: Lesson, args: &Args) -> Result<Vec<StepReport>> {
     Ok(reports)
 }
 
-/// Returns a frame's entry in the contact sheet, with its name and its defects.
-fn figure(still: &Still, frame: &Frame, defects: &[String]) -> String {
-    let mut caption = format!("<b>{}</b> after {:.1} s", escape(&still.name), still.elapsed_ms / 1_000.0);
+fn load_sandbox(protocol: &str, lang: &str) -> Result<Sandbox> {
+    let unknown = || miette!("there is no sandbox `{protocol}`; `faultline protocols` lists them");
+    content::sandbox(protocol, lang).ok_or_else(unknown)?.into_diagnostic()
+}
+
+fn draw_sandbox(source: &Sandbox, args: &Args) -> Result<Vec<StepReport>> {
+    let (mut sheets, mut reports) = (sandbox::ROOMS.map(|room| (room.window, String::new())), vec![]);
+    for (step, (title, scenario)) in
+        (1..).zip([sandbox::situations(source), sandbox::extreme_sizes(source)].concat())
+    {
+        let pictures =
+            sandbox::draw(source, &scenario, &sandbox::ROOMS).map_err(|error| miette!("{title}: {error}"))?;
+        for (window, sheet) in &mut sheets {
+            let Some(dir) = &args.out else { break };
+            let _ = writeln!(sheet, "<h2>situation {step}: {}</h2>", escape(&title));
+            for sandbox::Picture { name, frame, defects, .. } in
+                pictures.iter().filter(|it| it.window == *window)
+            {
+                write_file(
+                    dir,
+                    &format!("situation-{step}-{name}-{window}.svg"),
+                    frame.to_document(STYLE).as_bytes(),
+                )?;
+                sheet.push_str(&figure(format!("<b>{name}</b>"), frame, defects));
+            }
+        }
+        let stills =
+            pictures.iter().filter(|it| it.window == Window::LAPTOP).map(|it| it.name.clone()).collect();
+        reports.push(StepReport {
+            part: "situation",
+            step,
+            title,
+            stills,
+            defects: sandbox::defects(&pictures),
+        });
+    }
+    if let Some(dir) = &args.out {
+        for (window, sheet) in sheets {
+            contact_sheet::write(dir, &source.protocol, window, &sheet)?;
+        }
+    }
+    Ok(reports)
+}
+
+/// Returns a frame's entry in the contact sheet, with its defects below the markup of `caption`.
+fn figure(mut caption: String, frame: &Frame, defects: &[String]) -> String {
     for defect in defects.iter().take(MAX_LISTED_DEFECTS) {
         let _ = write!(caption, "<p>{}</p>", escape(defect));
     }

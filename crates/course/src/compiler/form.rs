@@ -39,6 +39,7 @@ macro_rules! run_form {
 mod casting;
 mod design;
 mod rules;
+mod sandbox;
 mod scene;
 mod values;
 
@@ -49,6 +50,7 @@ use serde::Deserialize;
 pub(super) use self::casting::{ClocksName, FigureName, HueName, PartForm, parse_variant};
 pub(super) use self::design::{AimForm, AttacksForm, CaptionForm, DesignForm, FailureForm, VerdictForm};
 pub(super) use self::rules::{ControlForm, PlaygroundForm, RepairForm, RequestForm, TaskForm};
+pub(super) use self::sandbox::{SandboxFile, SandboxForm, SituationForm};
 pub(super) use self::scene::{
     ChartForm, DialForm, FollowUpForm, MapForm, NoteForm, NotesForm, OrderForm, OutcomeForm, OutcomeRuleForm,
 };
@@ -188,6 +190,9 @@ pub(super) struct PresentationForm {
     pub words: LabelsForm,
     /// Every line that a lesson can put on its rule card, by heading.
     pub rules: SpannedMap<Vec<RuleLineForm>>,
+    /// Lessons don't need it, so it's parsed separately, as a [`SandboxForm`].
+    #[serde(rename = "sandbox")]
+    pub _sandbox: serde::de::IgnoredAny,
 }
 
 /// A line of a protocol's rule card. See [`crate::RuleLine`].

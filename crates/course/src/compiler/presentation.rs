@@ -52,11 +52,11 @@ pub fn casting_of(protocol: &str) -> Casting {
 }
 
 /// Returns the presentation of `protocol`, or an empty one if it has none that compiles.
-fn presentation_of(protocol: &str) -> Presentation {
+pub(super) fn presentation_of(protocol: &str) -> Presentation {
     source(protocol).and_then(|source| compile(source).ok()).unwrap_or_default()
 }
 
-fn source(protocol: &str) -> Option<&'static String> {
+pub(super) fn source(protocol: &str) -> Option<&'static String> {
     #[cfg(not(target_family = "wasm"))]
     init_presentations(crate::content::presentations);
     SOURCES.get()?.get(protocol)
@@ -64,7 +64,7 @@ fn source(protocol: &str) -> Option<&'static String> {
 
 fn compile(source: &str) -> CompileResult<Presentation> {
     let context = BlockContext::new(source, 0..source.len());
-    let PresentationForm { cast, colors, clocks, words, rules } = context.parse()?;
+    let PresentationForm { cast, colors, clocks, words, rules, .. } = context.parse()?;
     let clocks = context.clocks(clocks).unwrap_or_default();
     let casting = Casting { clocks, ..context.casting(cast, colors, None) };
     let card = context.protocol_card(rules);

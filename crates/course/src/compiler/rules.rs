@@ -58,7 +58,7 @@ impl BlockContext<'_> {
         })
     }
 
-    fn request(&self, form: RequestForm) -> ClientRequest {
+    pub fn request(&self, form: RequestForm) -> ClientRequest {
         let values = form.stops.0.iter().map(|(_, value)| value.parse().ok()).collect();
         let values = self.stops(values, "requests", "integers as `stops`");
         if !values.is_empty() && form.follows.is_none() {
@@ -73,6 +73,7 @@ impl BlockContext<'_> {
             by: self.node_name(form.by),
             label: form.label,
             run: form.run,
+            values: form.values,
             stops: values.into_iter().zip(form.stops.0).map(|(value, (label, _))| (value, label)).collect(),
             follows: form.follows.map(|name| {
                 self.refer(self.span_of(&name), Name::Observable(name.0.value.clone()));

@@ -54,7 +54,7 @@ impl BlockContext<'_> {
         name.0.value
     }
 
-    fn variant<T: DeserializeOwned>(&self, noun: &str, name: &SpannedText) -> Option<T> {
+    pub fn variant<T: DeserializeOwned>(&self, noun: &str, name: &SpannedText) -> Option<T> {
         let report = |known| self.report(self.span_of(name), unknown(noun, &name.0.value, known));
         parse_variant(&name.0.value).map_err(report).ok()
     }

@@ -23,6 +23,7 @@ use crate::lesson::{
     Arrangement, Casting, Choice, Dial, Lesson, Note, Recap, RuleLine, Rules, ScriptedRun, Step,
 };
 use crate::prose::{Block, Inline};
+use crate::sandbox::Sandbox;
 use crate::{DesignTask, Labels, glossary};
 
 /// The `msgctxt` of value entries.
@@ -134,6 +135,26 @@ impl Translation {
         let unused_values = self.values.keys().filter(|value| !used_values.contains(value.as_str()));
         problems.extend(unused_texts.chain(unused_values).cloned().map(TranslationProblem::Unused));
         (translated, problems)
+    }
+
+    /// Like [`Translation::apply`], for a sandbox. Its entries are shared with other texts, so none counts as unused.
+    pub fn apply_to_sandbox(&self, sandbox: &Sandbox) -> (Sandbox, Vec<TranslationProblem>) {
+        let (mut translator, mut sandbox) = (Translator::new(self), sandbox.clone());
+        translator.text(&mut sandbox.clocks);
+        sandbox.figures.iter_mut().for_each(|(title, _)| translator.text(title));
+        sandbox.assumptions.iter_mut().for_each(|assumption| translator.text(&mut assumption.text));
+        for situation in &mut sandbox.situations {
+            *situation = translator.replace_values(situation);
+            translator.lesson(situation);
+            situation.lang.clone_from(&self.language);
+        }
+        (sandbox, translator.problems)
+    }
+
+    /// Adds the entries of `other`, which take precedence.
+    pub fn extend(&mut self, other: Translation) {
+        self.texts.extend(other.texts);
+        self.values.extend(other.values);
     }
 
     /// Returns a PO file with an entry for each node name and text of `lesson`, in reading order.

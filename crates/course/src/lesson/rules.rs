@@ -101,8 +101,11 @@ pub struct ClientRequest {
     pub at: String,
     /// The words on the button, or beside the knob.
     pub label: String,
-    /// The operation. `$` is replaced with the knob's value.
+    /// The operation. `$` is replaced with the knob's value, or with the next of `values`.
     pub run: String,
+    /// The values that a playground's button sends in turn, by the number of operations that its client has made.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub values: Vec<String>,
     /// The values of the knob in ascending order, each with its label. Empty for a button.
     pub stops: Vec<(i64, String)>,
     /// The observable that gives the knob's value. `None` for a button.
@@ -252,6 +255,11 @@ impl Lesson {
     /// Returns `true` if the lesson is nothing but a playground, as in a protocol's sandbox.
     pub fn is_playground(&self) -> bool {
         matches!(&self.steps[..], [only] if only.playground.is_some())
+    }
+
+    /// Returns the script that sets up the first step.
+    pub fn setup(&self) -> &str {
+        self.stage_at(0).map_or("", |(_, stage)| &stage.before)
     }
 
     /// Returns the index of the step with the main win: a puzzle's task, or else the last repair or design, or else the

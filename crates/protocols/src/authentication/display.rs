@@ -58,7 +58,6 @@ impl ProtocolDisplay for Authentication {
     type DisplayState = DisplayState;
 
     const REASON: Option<Explain<Self>> = Some(reason);
-    const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Letters);
 
     fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
         display.rule = step.rule.or(display.rule);

@@ -46,7 +46,6 @@ pub struct DisplayState {
 impl ProtocolDisplay for BitTorrent {
     type DisplayState = DisplayState;
 
-    const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Network);
 
     const REASON: Option<Explain<Self>> = Some(reason);
 

@@ -20,7 +20,6 @@ const MAX_MARKED_KEYS: usize = 2;
 impl ProtocolDisplay for Chord {
     type DisplayState = ();
 
-    const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Ring);
 
     const REASON: Option<Explain<Self>> = Some(super::reasons::explain);
 

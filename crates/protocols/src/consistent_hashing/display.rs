@@ -46,7 +46,6 @@ pub struct DisplayState {
 impl ProtocolDisplay for ConsistentHashing {
     type DisplayState = DisplayState;
 
-    const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Ring);
 
     const REASON: Option<Explain<Self>> = Some(reason);
 

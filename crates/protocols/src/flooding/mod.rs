@@ -289,7 +289,6 @@ impl Protocol for Peer {
 impl ProtocolDisplay for Peer {
     type DisplayState = ();
 
-    const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Network);
 
     fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         let mood = if self.pending.is_empty() { Mood::Fine } else { Mood::Busy };

@@ -28,7 +28,6 @@ pub struct DisplayState {
 impl ProtocolDisplay for Nakamoto {
     type DisplayState = DisplayState;
 
-    const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Graph);
 
     const REASON: Option<Explain<Self>> = Some(reason);
 

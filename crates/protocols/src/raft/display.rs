@@ -1,7 +1,7 @@
 //! Node summaries, message labels, observables and the figure of logs.
 
 use faultline_model::prelude::*;
-use faultline_model::{LogColumns, LogRow, LogSlot, Logs};
+use faultline_model::{LogColumns, LogProgress, LogRow, LogSlot, Logs};
 
 use super::tally::{Answers, tally};
 use super::{
@@ -102,6 +102,7 @@ impl ProtocolDisplay for Raft {
                 }
             },
             Msg::LeaderNotice(_) => MessageLabel::new(msg!("leader"), "", Hue::Amber).hidden(),
+            Msg::FindLeader(_) => MessageLabel::new("who leads?", "", Hue::Gray).hidden(),
             Msg::Departed(_) => MessageLabel::new("departed", "", Hue::Gray).reply(),
             Msg::Confirm(_) => MessageLabel::new("still leader?", "", Hue::Teal),
             Msg::ConfirmReply(reply) => {
@@ -290,7 +291,7 @@ pub(super) fn servers<'l>(global: &'l Global<'_>) -> impl Iterator<Item = (NodeI
 /// Abbreviates a write of a word to that word. A number keeps its register, or it could pass for a term.
 pub(super) fn short_text(command: &Command) -> String {
     match command {
-        Command::Execute(Op::Write(_, value) | Op::Append(_, value), _)
+        Command::Execute(Op::Write(_, value) | Op::WriteAt(.., value) | Op::Append(_, value), _)
             if value.starts_with(char::is_alphabetic) =>
         {
             value.to_string()
@@ -337,8 +338,27 @@ fn logs(global: &Global<'_>) -> Logs {
         first,
         solid_name: tr!("committed").to_owned(),
         rows: servers(global).map(row).collect(),
+        progress: progress(global),
         ..Logs::default()
     }
+}
+
+/// Returns each server's commit index, and the pointers that the latest running leader has into its log.
+fn progress(global: &Global<'_>) -> Vec<LogProgress> {
+    let leaders = global.nodes().filter_map(|(id, node, is_up)| match node {
+        Raft::Server(server) if is_up && server.role == Role::Leader => Some((id, server)),
+        _ => None,
+    });
+    let leader = leaders.max_by_key(|(_, server)| server.current_term);
+    let pointers = |node: NodeId| {
+        let (_, leader) = leader.filter(|(id, _)| *id != node)?;
+        Some([*leader.match_index.get(&node)?, *leader.next_index.get(&node)?])
+    };
+    servers(global)
+        .filter_map(|(node, server)| {
+            Some(LogProgress { node, committed: server?.commit_index, pointers: pointers(node) })
+        })
+        .collect()
 }
 
 /// Returns `true` if only the commit rule keeps the latest leader from committing its last entry (Raft §5.4.2).

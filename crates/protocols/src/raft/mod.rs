@@ -58,7 +58,7 @@ pub use self::fast_backtracking::Conflict;
 pub use self::lease::{Lease, SentAt};
 pub use self::log::{Entry, Log};
 pub use self::membership::{Departed, Membership, NextChange, Promotion, ServerList, ServerName, Switch};
-pub use self::pipelining::{LeaderNotice, Pipeline};
+pub use self::pipelining::{FindLeader, LeaderNotice, Pipeline};
 pub use self::properties::Ghost;
 pub use self::reads::{Confirm, PendingRead};
 pub use self::server::{
@@ -252,6 +252,8 @@ rules! {
         "reports that the leadership transfer is complete because it is the target",
         "Raft dissertation §3.10";
     FOLLOW_LEADER = "follow-leader", "notes which server leads, and sends its next requests there", "Raft dissertation §6.2";
+    GIVE_UP = "give-up", "stops waiting for the response, and asks which server leads", "Raft dissertation §6.2";
+    ANNOUNCE_LEADERSHIP = "announce-leadership", "tells the clients that it leads", "Raft dissertation §6.2";
     COMMIT_ON_ELECTION = "commit-on-election",
         "commits its whole log just because it has been elected", "contrary to Raft §5.4.2";
     REPEAT_ELECTION = "repeat-election", "asks for votes again without starting a new term", "contrary to Raft §5.2";
@@ -311,6 +313,8 @@ params! {
         "client-timeout" client_timeout: Duration = Duration::millis(250), TIMEOUT_RANGE;
         /// Whether clients send each request at once and never retry, and any leader responds (dissertation §6.3).
         "pipelining" pipelining: bool = false, KnobKind::Flag;
+        /// Whether a pipelining client gives up on a request after client-timeout, and looks for the leader.
+        "give-up" give_up: bool = false, KnobKind::Flag;
         /// Whether a new leader begins by sending its uncommitted entries, if any, instead of a heartbeat (Raft §5.3).
         "send-uncommitted" send_uncommitted: bool = false, KnobKind::Flag;
         /// Maximum number of entries in one AppendEntries (Raft §5.3).
@@ -390,6 +394,9 @@ operations! {
         Configure(servers: ServerList) = "configure {servers}", "configure S1,S2,S4", "Change several servers" for "administrator";
         /// Adds an item to a comma-separated list unless it's already there, and returns the list.
         Append(key: Symbol, value: Symbol) = "append {key} {value}", "append list milk" for "lesson";
+        /// A write that a pipelining client sends to the given server, whichever one it believes is the leader.
+        WriteAt(server: ServerName, key: Symbol, value: Symbol) = "write at {server} {key}={value}", "write at S1 list=cake", "Write to a server"
+            for "directed" workload "write at {server} {key}={value}";
     }
 }
 
@@ -451,6 +458,7 @@ pub enum Msg {
     TimeoutNow(TimeoutNow),
     Departed(Departed),
     LeaderNotice(LeaderNotice),
+    FindLeader(FindLeader),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -462,6 +470,8 @@ pub enum Timer {
     CheckQuorum,
     /// Fails a leadership transfer that is taking too long.
     Transfer,
+    /// Ends a pipelining client's wait for the request with this serial number.
+    GiveUp(u32),
 }
 
 impl Msg {
@@ -481,7 +491,7 @@ impl Msg {
             Msg::Confirm(m) | Msg::ConfirmReply(m) => Some(m.term),
             Msg::TimeoutNow(m) => Some(m.term),
             Msg::Departed(m) => Some(m.term),
-            Msg::Request(_) | Msg::Response(_) | Msg::LeaderNotice(_) => None,
+            Msg::Request(_) | Msg::Response(_) | Msg::LeaderNotice(_) | Msg::FindLeader(_) => None,
         }
     }
 }
@@ -543,6 +553,11 @@ impl Protocol for Raft {
         knobs.members > 0
     }
 
+    /// The chosen server may never respond, so the client must neither queue behind it nor wait forever.
+    fn offers_directed_operations(knobs: &RaftParams) -> bool {
+        knobs.pipelining && knobs.give_up
+    }
+
     /// Builds the cast. The paper's figures fix their own number of servers.
     fn cast(knobs: &RaftParams, servers: usize) -> Cast {
         let cast = match knobs.start {
@@ -588,6 +603,7 @@ impl Protocol for Raft {
         match (self, timer) {
             (Raft::Server(server), timer) => server.on_timer(timer, cx),
             (Raft::Client(client), Timer::Retry) => client.on_retry(cx),
+            (Raft::Client(client), Timer::GiveUp(serial)) => client.on_give_up(serial, cx),
             (Raft::Client(_), _) => cx.because(WRONG_ROLE),
             (Raft::Halted(_), _) => cx.because(HALTED),
         }

@@ -1,12 +1,13 @@
 //! Clients that have several requests open at once (`pipelining`), as an app does whose user doesn't wait.
 //!
 //! Such a client never retries. Instead, each new leader introduces itself, and responds to every request that it applies,
-//! even one that an earlier leader accepted (compare dissertation §6.2 and §6.3).
+//! even one that an earlier leader accepted (compare dissertation §6.2 and §6.3). With `give-up`, it also stops waiting
+//! for a request that has been lost or overwritten.
 
 use faultline_model::prelude::*;
 
 use super::{
-    COMPLETE_REQUEST, Client, Ctx, FOLLOW_LEADER, IGNORE_STALE_RESPONSE, Msg, Outcome, Request, RequestId,
+    ANNOUNCE_LEADERSHIP, GIVE_UP, Op, ServerName, Timer, WRONG_ROLE, COMPLETE_REQUEST, Client, Ctx, FOLLOW_LEADER, IGNORE_STALE_RESPONSE, Msg, Outcome, Request, RequestId,
     Response, Ret, Role, SEND_REQUEST, Server,
 };
 
@@ -18,6 +19,10 @@ pub struct LeaderNotice {
     /// Whether the leader has committed an entry of its own term, and so has no more responses for earlier terms.
     pub has_caught_up: bool,
 }
+
+/// A client's request for a [`LeaderNotice`], in case it has missed one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct FindLeader {}
 
 /// A client's open requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -36,8 +41,29 @@ impl Pipeline {
 
 impl Client {
     pub(super) fn send_pipelined(&mut self, request: Request, cx: &mut Ctx<'_>) {
+        let server = match request.op {
+            Op::WriteAt(ServerName(chosen), ..) => cx.cast().of_role("server").find(|&id| id == chosen),
+            _ => Some(self.target),
+        };
+        let Some(server) = server else {
+            cx.because(COMPLETE_REQUEST);
+            return cx.reply(OpId(request.serial), Ret::Refused);
+        };
         self.pipeline.open.insert(request.serial, self.pipeline.term);
-        cx.send_because(SEND_REQUEST, self.target, Msg::Request(request));
+        if cx.params().give_up {
+            cx.set_timer(Timer::GiveUp(request.serial), cx.params().client_timeout);
+        }
+        cx.send_because(SEND_REQUEST, server, Msg::Request(request));
+    }
+
+    pub(super) fn on_give_up(&mut self, serial: u32, cx: &mut Ctx<'_>) {
+        cx.because(GIVE_UP);
+        if self.pipeline.open.remove(&serial).is_some() {
+            cx.reply(OpId(serial), Ret::Unknown);
+        }
+        for server in cx.cast().of_role("server") {
+            cx.send(server, Msg::FindLeader(FindLeader {}));
+        }
     }
 
     pub(super) fn on_pipelined_response(&mut self, response: Response, cx: &mut Ctx<'_>) {
@@ -53,7 +79,7 @@ impl Client {
                 Ret::Unknown
             }
         };
-        cx.reply(OpId(response.serial), result);
+        complete(response.serial, result, cx);
     }
 
     pub(super) fn on_leader_notice(&mut self, from: NodeId, notice: LeaderNotice, cx: &mut Ctx<'_>) {
@@ -65,14 +91,30 @@ impl Client {
         self.pipeline.open.retain(|&serial, sent_in| {
             let is_abandoned = notice.has_caught_up && *sent_in < notice.term;
             if is_abandoned {
-                cx.reply(OpId(serial), Ret::Unknown);
+                complete(serial, Ret::Unknown, cx);
             }
             !is_abandoned
         });
     }
 }
 
+/// Reports the result of a request that is no longer open.
+fn complete(serial: u32, result: Ret, cx: &mut Ctx<'_>) {
+    if cx.params().give_up {
+        cx.cancel_timer(Timer::GiveUp(serial));
+    }
+    cx.reply(OpId(serial), result);
+}
+
 impl Server {
+    pub(super) fn on_find_leader(&self, cx: &mut Ctx<'_>) {
+        if self.role != Role::Leader {
+            return cx.because(WRONG_ROLE);
+        }
+        cx.because(ANNOUNCE_LEADERSHIP);
+        self.notify_clients(cx);
+    }
+
     /// Tells pipelining clients that this server leads.
     pub(super) fn notify_clients(&self, cx: &mut Ctx<'_>) {
         if !cx.params().pipelining {

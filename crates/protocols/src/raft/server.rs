@@ -443,6 +443,7 @@ impl Server {
             Msg::Request(request) => self.on_client_request(from, request, cx),
             Msg::Confirm(request) => self.on_confirm(from, request, term_changed, cx),
             Msg::TimeoutNow(request) => self.on_timeout_now(request, cx),
+            Msg::FindLeader(_) => self.on_find_leader(cx),
             Msg::Response(_) | Msg::LeaderNotice(_) => cx.because(WRONG_ROLE),
             // The remaining messages are replies, which are obsolete once the term has changed.
             _ if term_changed => {
@@ -465,7 +466,7 @@ impl Server {
             (Timer::Heartbeat, Role::Leader) => self.send_heartbeats(cx),
             (Timer::CheckQuorum, Role::Leader) => self.check_quorum(cx),
             (Timer::Transfer, _) => self.abort_transfer(cx),
-            (Timer::Heartbeat | Timer::CheckQuorum | Timer::Retry, _) => cx.because(WRONG_ROLE),
+            (Timer::Heartbeat | Timer::CheckQuorum | Timer::Retry | Timer::GiveUp(_), _) => cx.because(WRONG_ROLE),
         }
     }
 }

@@ -22,7 +22,7 @@ impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Command::NoOp => f.write_str("no-op"),
-            Command::Execute(Op::Write(key, value), _) => write!(f, "{key}={value}"),
+            Command::Execute(Op::Write(key, value) | Op::WriteAt(_, key, value), _) => write!(f, "{key}={value}"),
             Command::Execute(Op::Append(key, value), _) => write!(f, "{key}+={value}"),
             Command::Execute(Op::Read(key), _) => write!(f, "{key}?"),
             Command::Execute(Op::Cas(key, old, value), _) => write!(f, "{key}:{old}→{value}"),
@@ -76,7 +76,7 @@ impl StateMachine {
     fn execute(&mut self, op: &Op) -> Ret {
         match op {
             Op::Read(register) => self.read(register),
-            Op::Write(register, value) => {
+            Op::Write(register, value) | Op::WriteAt(_, register, value) => {
                 self.store.insert(register.clone(), value.clone());
                 Ret::Ok
             }

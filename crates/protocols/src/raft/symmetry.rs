@@ -9,13 +9,13 @@ use faultline_model::{Renamed, Renaming, StableHasher, renamed, sort};
 use super::properties::{Commit, Divergence, DuplicateLeaders, ElectedLeader, MissingEntry};
 use super::{
     AppendEntries, AppendEntriesReply, Client, Command, Confirm, Departed, Durable, Entry, Ghost, Halted,
-    InstallSnapshot, InstallSnapshotReply, LeaderNotice, LeadershipTransfer, Lease, Log, Membership, Msg, Op,
+    FindLeader, InstallSnapshot, InstallSnapshotReply, LeaderNotice, LeadershipTransfer, Lease, Log, Membership, Msg, Op,
     Outcome, PendingRead, Pipeline, Raft, Request, RequestId, RequestVote, RequestVoteReply, Response, Ret,
     Role, SentAt, Server, ServerList, ServerName, Session, Snapshot, StateMachine, TimeoutNow, Timer,
 };
 use crate::display_only::DisplayOnly;
 
-renamed!(nameless Role, Timer, Ret, Session, Halted, AppendEntriesReply, SentAt, LeaderNotice, Pipeline);
+renamed!(nameless Role, Timer, Ret, Session, Halted, AppendEntriesReply, SentAt, LeaderNotice, FindLeader, Pipeline);
 renamed!(nameless RequestVote, RequestVoteReply, InstallSnapshotReply, Confirm, TimeoutNow, Departed);
 renamed!(nameless DisplayOnly<Option<Arc<(u64, Vec<Entry>)>>>, DisplayOnly<Option<Arc<(Op, Ret)>>>);
 renamed!(struct Lease { start, acknowledged });
@@ -35,7 +35,7 @@ renamed! {
     enum Msg {
         RequestVote(it), RequestVoteReply(it), PreVote(it), PreVoteReply(it), AppendEntries(it), AppendEntriesReply(it),
         InstallSnapshot(it), InstallSnapshotReply(it), Request(it), Response(it), Confirm(it), ConfirmReply(it),
-        TimeoutNow(it), Departed(it), LeaderNotice(it),
+        TimeoutNow(it), Departed(it), LeaderNotice(it), FindLeader(it),
     }
 }
 renamed!(struct Client { pending, target, queue, pipeline, completed });
@@ -62,6 +62,10 @@ impl Renamed for Op {
             | Op::Learn(ServerName(server)) => server.hash_renamed(renaming, hasher),
             Op::Configure(ServerList(servers)) => {
                 servers.iter().for_each(|ServerName(server)| server.hash_renamed(renaming, hasher));
+            }
+            Op::WriteAt(ServerName(server), key, value) => {
+                server.hash_renamed(renaming, hasher);
+                (key, value).hash(hasher);
             }
             Op::Write(..) | Op::Read(_) | Op::Cas(..) | Op::Append(..) => self.hash(hasher),
         }

@@ -34,7 +34,6 @@ impl ProtocolDisplay for RateLimiter {
     type DisplayState = DisplayState;
 
     const REASON: Option<Explain<Self>> = Some(reason);
-    const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Limits);
 
     fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
         if let (RateLimiter::Client(_), Some((_, Msg::Request { op, .. }))) = (self, step.sent().next()) {

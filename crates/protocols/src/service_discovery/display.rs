@@ -26,7 +26,6 @@ impl ProtocolDisplay for ServiceDiscovery {
     type DisplayState = DisplayState;
 
     const REASON: Option<Explain<Self>> = Some(reason);
-    const SANDBOX_FIGURE: Option<FigureKind> = Some(FigureKind::Locks);
 
     fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {
         display.hue = server_hue(step.cx.me());

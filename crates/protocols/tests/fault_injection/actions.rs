@@ -1,4 +1,4 @@
-//! Generates random actions, and maps each action to the assumptions it breaks and the action that undoes it.
+//! Generates random actions, and maps each action to the one that undoes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
@@ -7,7 +7,6 @@ use faultline_catalog::KnobInfo;
 use faultline_model::{Bandwidth, Cast, Clock, Correction, Duration, Kind, Latency, MsgId, NodeId};
 use faultline_sim::{Action, AnyWorld, Disk, Pace, Run, Scenario, Status, Workload};
 
-use crate::claims::Hazard;
 use crate::random::Random;
 
 /// Picks the arguments of an action. Its methods return `None` if the world has no suitable target.
@@ -68,7 +67,7 @@ generators! { p;
     1 Slow(p.node(), p.slowdown_percent());
     1 Skew(p.node(), p.clock_offset());
     1 JumpClock(p.node(), p.clock_offset());
-    1 Drift(p.node(), p.rng.signed(Clock::MAX_DRIFT_PPM as u64) as i32);
+    1 Drift(p.node(), p.rng.signed(Clock::MIN_DRIFT_PPM.unsigned_abs().into()) as i32);
     1 SyncClock(p.node(), p.node(), p.rng.pick(&[Correction::Step, Correction::Slew])?);
     2 DiskLatency(p.node(), Some(p.delay()));
     1 DiskSlow(p.node(), p.slowdown_percent());
@@ -229,74 +228,6 @@ impl Picker<'_> {
 
     fn clock_offset(&mut self) -> i64 {
         self.rng.signed(if self.extreme { Run::MAX_MICROS } else { self.max_delay().0 })
-    }
-}
-
-/// Returns the assumptions that `action` would break in `world`.
-pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Hazard> {
-    let operation = |text: &str| Hazard::Operation(text.split(' ').next().unwrap_or_default().to_owned());
-    match action {
-        Action::Invoke(_, text) => vec![operation(text)],
-        Action::Workload(_) => {
-            let forms = current_nodes(world.cast()).into_iter().flat_map(|node| world.forms(node));
-            forms.map(|form| operation(&form.example)).collect()
-        }
-        Action::Drop(_)
-        | Action::Cut(..)
-        | Action::Partition(_)
-        | Action::SetLoss(..)
-        | Action::DropAll(..) => {
-            vec![Hazard::Loss]
-        }
-        Action::Duplicate(_) | Action::SetDuplication(..) => vec![Hazard::Duplication],
-        Action::Deliver(_) | Action::SetFifo(..) => vec![Hazard::Reordering],
-        Action::Delay(..) | Action::Catch(_) => vec![Hazard::Delay, Hazard::Reordering],
-        Action::Tune(..) => vec![Hazard::LiveChange],
-        Action::Latency(..)
-        | Action::Bandwidth(..)
-        | Action::Hold(..)
-        | Action::Pause(_)
-        | Action::Slow(..) => vec![Hazard::Delay],
-        Action::DiskLatency(..) | Action::DiskSlow(..) | Action::DiskFull(..) => vec![Hazard::Delay],
-        // A timer that fires early is a clock that runs fast.
-        Action::Fire(..) | Action::Drift(..) | Action::SyncClock(.., Correction::Slew) => {
-            vec![Hazard::ClockDrift]
-        }
-        Action::Skew(..) | Action::JumpClock(..) | Action::SyncClock(.., Correction::Step) => {
-            vec![Hazard::ClockJump]
-        }
-        Action::Crash(node) | Action::Kill(node) => {
-            let mut faults = vec![Hazard::Crash, Hazard::CrashOf(world.cast().role(*node))];
-            let same_role: Vec<NodeId> = world.cast().of_role(world.cast().role(*node)).collect();
-            let is_down =
-                |&&other: &&NodeId| world.node(other).is_some_and(|view| view.status == Status::Down);
-            if world.cast().kind(*node) == Kind::Server
-                && 2 * (same_role.iter().filter(is_down).count() + 1) >= same_role.len()
-            {
-                faults.push(Hazard::MajorityDown);
-            }
-            faults
-        }
-        Action::Restart(_, Disk::Kept) => vec![Hazard::Restart],
-        Action::Restart(node, Disk::Empty) => {
-            vec![Hazard::Restart, Hazard::DiskLossOf(world.cast().role(*node))]
-        }
-        Action::Corrupt(node) => vec![Hazard::DiskLossOf(world.cast().role(*node))],
-        Action::MakeByzantine(..) => vec![Hazard::Byzantine],
-        Action::AddNode | Action::Remove(_) => vec![Hazard::Membership],
-        Action::Sync(_)
-        | Action::ProcessNext(_)
-        | Action::IssueNextRequest(_)
-        | Action::EndWorkload
-        | Action::Skip(_) => {
-            vec![]
-        }
-        Action::Heal(..)
-        | Action::HealAll
-        | Action::StopDropping(..)
-        | Action::Release(..)
-        | Action::Resume(_)
-        | Action::MakeHonest(_) => vec![],
     }
 }
 

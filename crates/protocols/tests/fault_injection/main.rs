@@ -40,17 +40,17 @@ macro_rules! survives_faults {
 
             #[test]
             fn keeps_its_claims() {
-                crate::check(&Spec::load($slug));
+                crate::check(&crate::claims::load($slug));
             }
 
             #[test]
             fn duplicates_do_not_multiply() {
-                crate::assert_no_failures(&crate::duplication::failures(&Spec::load($slug)));
+                crate::assert_no_failures(&crate::duplication::failures(&crate::claims::load($slug)));
             }
 
             #[test]
             fn quick_restart_is_no_worse_than_slow() {
-                crate::assert_no_failures(&crate::quick_restart::failures(&Spec::load($slug)));
+                crate::assert_no_failures(&crate::quick_restart::failures(&crate::claims::load($slug)));
             }
         }
     )+};
@@ -100,7 +100,7 @@ fn check(spec: &Spec) {
 fn every_kind_of_action_takes_effect() {
     let mut missing: BTreeSet<&str> = VERBS.iter().copied().filter(|verb| *verb != "skip").collect();
     for slug in ["paxos", "last-writer-wins", "request-chain", "raft", "mapreduce"] {
-        let spec = Spec::load(slug);
+        let spec = claims::load(slug);
         for seed in 0..ALL_SEEDS {
             if missing.is_empty() {
                 return;
@@ -133,7 +133,7 @@ fn find_and_replay(spec: &Spec, goal: &Goal) -> Option<String> {
 #[test]
 fn detects_disabled_rule() {
     for (slug, rule, property) in claims::MUTANTS {
-        let mut spec = Spec::load(slug);
+        let mut spec = claims::load(slug);
         let goal = Goal::Safety(property);
         spec.claims.retain(|claim| claim.goal == goal);
         spec.claims[0].knobs.insert(rule, vec!["off"]);
@@ -143,21 +143,21 @@ fn detects_disabled_rule() {
 
 #[test]
 fn detects_failure_to_recover() {
-    let mut spec = Spec::load(claims::NEVER_RECOVERS);
+    let mut spec = claims::load(claims::NEVER_RECOVERS);
     spec.claims = vec![Claim::strict(Goal::Progress, &spec.info)];
     assert!(find_and_replay(&spec, &Goal::Progress).is_some_and(|line| line.starts_with("expect")));
 }
 
 #[test]
 fn detects_use_of_the_time_of_day() {
-    let spec = Spec { reads_time_of_day: false, ..Spec::load("last-writer-wins") };
+    let spec = Spec { reads_time_of_day: false, ..claims::load("last-writer-wins") };
     let mut failures = (0..ALL_SEEDS).map(|seed| Case::generate(&spec, seed).run(&spec).failure);
     assert!(failures.any(|failure| failure == Some(Failure::ReadsTimeOfDay)));
 }
 
 #[test]
 fn detects_unnoticed_restart() {
-    let mut spec = Spec::load("kafka");
+    let mut spec = claims::load("kafka");
     spec.claims.retain(|claim| claim.goal == Goal::Safety("acknowledged-records-durable"));
     spec.claims[0].knobs.insert("broker-epochs", vec!["off"]);
     assert!(!quick_restart::failures(&spec).is_empty());

@@ -10,9 +10,9 @@ use std::sync::Once;
 use faultline_model::{Correction, Duration, FigureKind, Kind, NodeId, Observable};
 use faultline_sim::{Action, AnyWorld, Disk, Event, Scenario, Status, describe_action};
 
-use crate::actions::{Picker, current_nodes, faults, repair};
+use crate::actions::{Picker, current_nodes, repair};
 use crate::case::{Case, Step};
-use crate::claims::{Claim, Goal, Hazard, Spec};
+use crate::claims::{Claim, FaultHistory, Goal, Hazard, Spec};
 use crate::random::Random;
 use crate::shrink::shrink;
 
@@ -117,7 +117,7 @@ impl Case {
                 outcome: &mut outcome,
                 repairs: vec![],
                 injected: BTreeSet::new(),
-                crashed: BTreeSet::new(),
+                history: FaultHistory::default(),
                 without_jumps: None,
                 is_comparable: !spec.reads_time_of_day,
                 stalled_events: 0,
@@ -167,8 +167,7 @@ struct Runner<'a> {
     repairs: Vec<Action>,
     /// The kinds of fault injected so far.
     injected: BTreeSet<Hazard>,
-    /// The nodes that have crashed so far, whether or not they have restarted.
-    crashed: BTreeSet<NodeId>,
+    history: FaultHistory,
     /// A copy of the world that gets every action except clock jumps, from the first jump on.
     without_jumps: Option<Box<dyn AnyWorld>>,
     /// Whether the run must match the one without jumps. A slew ends that, since its length depends on the offset.
@@ -256,16 +255,7 @@ impl<'a> Runner<'a> {
 
     /// Returns the assumptions that `action` would break, given the run so far.
     fn faults(&self, action: &Action) -> Vec<Hazard> {
-        let (cast, mut faults) = (self.world.cast(), faults(action, self.world.as_ref()));
-        if let Action::Crash(node) | Action::Kill(node) = action {
-            let servers: Vec<NodeId> =
-                ["server", "replica", "traitor"].into_iter().flat_map(|role| cast.of_role(role)).collect();
-            let has_failed =
-                |id: &&NodeId| *id == node || self.crashed.contains(id) || cast.role(**id) == "traitor";
-            let failed = servers.iter().filter(has_failed).count();
-            faults.extend((1..=3).filter(|one_in| one_in * failed >= servers.len()).map(Hazard::FailedOneIn));
-        }
-        faults
+        self.history.hazards(action, self.world.as_ref())
     }
 
     /// Applies an action unless the target claim rules it out or the engine refuses it.
@@ -297,9 +287,7 @@ impl<'a> Runner<'a> {
         }
         self.outcome.verbs.insert(action.verb());
         self.injected.extend(faults.iter().cloned());
-        if let Action::Crash(node) | Action::Kill(node) = action {
-            self.crashed.insert(*node);
-        }
+        self.history.record(action);
         self.outcome.checked.retain(|&index| self.spec.claims[index].tolerates(faults));
         black_box(self.world.narrate(&event, Some(action)));
         self.check_safety().map(|()| true)

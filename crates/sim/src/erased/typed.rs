@@ -6,7 +6,7 @@ use std::any::Any;
 use std::hash::Hash;
 use std::rc::Rc;
 
-use faultline_model::{
+use faultline_model::{Kind, 
     self as model, Cast, Cx, History, Member, MessageLabel, Metadata, NodeEnv, NodeId, NodeSummary, OpForm,
     OpId, OpRecord, Operation, Property, Protocol, ProtocolDisplay, ProtocolValue, Renaming, Rng,
     StableHasher, Time, TimerChange, Transition, Trigger,
@@ -315,8 +315,12 @@ impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
     fn forms(&self, role: &str) -> Vec<OpForm> {
         P::Op::forms(role)
     }
-    fn admin_forms(&self) -> Vec<OpForm> {
-        if P::accepts_admin_operations(&self.definition.params) { P::Op::admin_forms() } else { vec![] }
+    fn manual_forms(&self, kind: Kind) -> Vec<OpForm> {
+        match kind {
+            Kind::Server if P::accepts_admin_operations(&self.definition.params) => P::Op::admin_forms(),
+            Kind::Client if P::offers_directed_operations(&self.definition.params) => P::Op::forms("directed"),
+            _ => vec![],
+        }
     }
     fn parse_operation(&self, text: &str) -> Result<Rc<dyn Value>, String> {
         Ok(Rc::new(OpOf::<P>(text.parse()?)))

@@ -159,7 +159,7 @@ pub(crate) fn act() -> impl Strategy<Value = Act> {
         name().prop_map(Act::Resume),
         (name(), -10_000_000_000_000i64..10_000_000_000_000)
             .prop_map(|(node, offset)| Act::Skew(node, offset)),
-        (name(), -900_000i32..=900_000).prop_map(|(node, ppm)| Act::Drift(node, ppm)),
+        (name(), -900_000i32..=3_000_000).prop_map(|(node, ppm)| Act::Drift(node, ppm)),
         (name(), 1u32..=100_000).prop_map(|(node, percent)| Act::Slow(node, percent)),
         (name(), peer(), name()).prop_map(|(from, to, kind)| Act::DropAll(from, to, kind)),
         (name(), peer(), name()).prop_map(|(from, to, kind)| Act::StopDropping(from, to, kind)),

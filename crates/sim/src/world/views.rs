@@ -154,8 +154,8 @@ impl System {
             template: cast.substitute_names(&form.template),
             ..form
         };
-        let admin_forms = if cast.kind(node) == Kind::Server { self.protocol.admin_forms() } else { vec![] };
-        self.protocol.forms(cast.role(node)).into_iter().chain(admin_forms).map(with_node_names).collect()
+        let manual_forms = self.protocol.manual_forms(cast.kind(node));
+        self.protocol.forms(cast.role(node)).into_iter().chain(manual_forms).map(with_node_names).collect()
     }
 
     pub(super) fn load(&self) -> Load {

@@ -59,15 +59,15 @@ fn run(job: &[&str]) -> Result<()> {
             for catalog in catalogs {
                 Catalog::from_mo(host::read(catalog)?.leak()).ok_or("malformed message catalog")?.install();
             }
-            let draw = match section {
-                "lesson" => pictures::of_lesson,
-                "sandbox" => pictures::of_playground,
-                _ => pictures::of_puzzle,
+            let frame = match section {
+                "lesson" => pictures::of_lesson(read_lesson(lesson)?),
+                "sandbox" => pictures::of_sandbox(&serde_json::from_slice(&host::read(lesson)?)?),
+                _ => pictures::of_puzzle(read_lesson(lesson)?),
             };
             // The card of a lesson that can't be played stays blank. `faultline verify` explains why.
             host::write(
                 picture,
-                draw(read_lesson(lesson)?).map(|frame| frame.to_svg()).unwrap_or_default().as_bytes(),
+                frame.map(|frame| frame.to_svg()).unwrap_or_default().as_bytes(),
             );
         }
         _ => return Err(format!("unknown job {job:?}").into()),

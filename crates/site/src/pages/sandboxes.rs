@@ -1,16 +1,15 @@
 //! The index of all protocol sandboxes.
 
-use std::fmt::Write as _;
-
 use faultline_catalog::{self as catalog, ProtocolInfo};
+use faultline_course::sandbox::FEATURED;
 use faultline_course::{Lesson, chapters, picture_file};
 use faultline_i18n::msg;
 
 use super::translated::{Messages, with_translations};
 use super::{Page, escape, filter_html, inlines_html};
 
-/// Lists the protocols under the chapter of the lesson that teaches each one. `playgrounds` has every
-/// protocol's playground, in each of its languages.
+/// Lists the featured protocols, and then the others under the chapter that teaches each one. `playgrounds` has every
+/// sandbox's default situation, in each of its languages.
 pub(super) fn page(lessons: &[Lesson], playgrounds: &[Lesson]) -> Page {
     let describe = |entry: &catalog::Entry| {
         let info = catalog::describe(entry.slug).expect("the slug comes from the catalog");
@@ -41,20 +40,26 @@ fn body_html(
         lead.replace("{count}", &protocols.len().to_string()),
         filter_html(text, msg!("Filter protocols")),
     );
+    let featured = FEATURED.iter().filter_map(|slug| protocols.iter().find(|(info, _)| info.slug == *slug));
+    let cards: String = featured.map(|(info, _)| card_html(text, info, playgrounds)).collect();
+    html += &section_html(0, &text.html(msg!("Start here")), &cards);
     let groups = chapters().iter().map(|chapter| (Some(chapter.number), chapter.title));
     for (chapter, title) in groups.chain([(None, msg!("More protocols"))]) {
-        let members = protocols.iter().filter(|(_, lesson)| lesson.map(|lesson| lesson.chapter) == chapter);
+        let others = protocols.iter().filter(|(info, _)| !FEATURED.contains(&info.slug));
+        let members = others.filter(|(_, lesson)| lesson.map(|lesson| lesson.chapter) == chapter);
         let cards: String = members.map(|(info, _)| card_html(text, info, playgrounds)).collect();
         if !cards.is_empty() {
-            let _ = writeln!(
-                html,
-                "<section data-group data-chapter=\"{}\"><h2>{}</h2>\n<ul class=\"protocols\" role=\"list\">\n{cards}</ul></section>",
-                chapter.unwrap_or(0),
-                text.html(title)
-            );
+            html += &section_html(chapter.unwrap_or(0), &text.html(title), &cards);
         }
     }
     html
+}
+
+/// Renders a group of cards in the color of a chapter, or of none if that is 0.
+fn section_html(chapter: u8, title: &str, cards: &str) -> String {
+    format!(
+        "<section data-group data-chapter=\"{chapter}\"><h2>{title}</h2>\n<ul class=\"protocols\" role=\"list\">\n{cards}</ul></section>\n"
+    )
 }
 
 /// Returns the first lesson about a protocol, or else the first one that uses it at all.
@@ -104,7 +109,9 @@ mod tests {
             assert_eq!(html.matches(&link).count(), 1, "{}", protocol.slug);
         }
         let consensus = html.split("<h2>").find(|section| section.starts_with("Consensus")).unwrap();
-        assert!(consensus.contains("sandbox/raft/") && !consensus.contains("sandbox/gossip/"));
+        assert!(consensus.contains("sandbox/pbft/") && !consensus.contains("sandbox/swim/"));
+        let first = html.split("<h2>").nth(1).unwrap();
+        assert!(FEATURED.iter().all(|slug| first.contains(&format!("sandbox/{slug}/"))));
     }
 
     #[test]

@@ -46,8 +46,11 @@ pub(in crate::compiler) struct RequestForm {
     pub at: Option<SpannedText>,
     /// The words on the button, or beside the knob.
     pub label: String,
-    /// The operation, such as `write x=1`. `$` is replaced with the knob's value.
+    /// The operation, such as `write x=1`. `$` is replaced with the knob's value, or with the next of `values`.
     pub run: String,
+    /// The values that a playground's button sends in turn, starting over after the last.
+    #[serde(default)]
+    pub values: Vec<String>,
     /// The label and value of each stop of a knob on the figure: slots of a log, or positions on the lanes' axis.
     #[serde(default)]
     pub stops: OrderedMap,

@@ -106,8 +106,8 @@ fn drift(reader: &mut Reader<'_>) -> ParseResult<Act> {
         let message = format!("invalid drift `{}`", word.text);
         return reader.error_at_word(word, message, &format!("expected {EXPECTED}"));
     };
-    let ppm =
-        reader.parse_number(word, digits, EXPECTED, 0..=u64::from(Clock::MAX_DRIFT_PPM.unsigned_abs()))?;
+    let limit = if sign < 0 { Clock::MIN_DRIFT_PPM } else { Clock::MAX_DRIFT_PPM };
+    let ppm = reader.parse_number(word, digits, EXPECTED, 0..=u64::from(limit.unsigned_abs()))?;
     Ok(Act::Drift(node, sign as i32 * ppm as i32))
 }
 

@@ -1,0 +1,183 @@
+//! Compiles the `sandbox` key of a protocol's presentation.
+
+use std::mem::take;
+
+use faultline_catalog::claims::Spec;
+use faultline_model::FigureKind;
+use faultline_scene::is_panel_figure;
+use faultline_sim::Script;
+
+use super::error::{CompileError, CompileResult, Diagnostic};
+use super::form::{SandboxFile, SandboxForm, SituationForm, SpannedText};
+use super::lower::{self, BlockContext};
+use super::{presentation, rules};
+use crate::runs::{new_timeline, run_script};
+use crate::sandbox::{Assumption, Sandbox};
+use crate::{Block, ClientRequest, Control, Labels, Lesson, Rules, Setting, Settings, Step};
+
+/// The offsets of a clock if neither the sandbox nor its playground has any, in microseconds.
+const DEFAULT_OFFSETS: [i64; 5] = [-5_000_000, -1_000_000, 0, 1_000_000, 5_000_000];
+
+/// Returns the text of the golden script with a given name, or an empty string if there is none.
+type ReadScript<'a> = &'a dyn Fn(&str) -> String;
+
+/// Compiles the sandbox that builds on `playground`. `file` is the presentation's name in error messages.
+pub(crate) fn compile_sandbox(
+    file: &str,
+    playground: Lesson,
+    spec: &Spec,
+    read_script: ReadScript<'_>,
+) -> Result<Sandbox, CompileError> {
+    let source = presentation::source(&playground.protocol).map_or("", String::as_str);
+    let context = BlockContext::new(source, 0..source.len());
+    let sandbox = context.sandbox(playground, spec, read_script);
+    let mut errors = vec![];
+    context.finish(&mut errors);
+    errors.pop().map_or(sandbox, Err).map_err(|error| error.into_error(file, source))
+}
+
+impl BlockContext<'_> {
+    fn sandbox(&self, playground: Lesson, spec: &Spec, read_script: ReadScript<'_>) -> CompileResult<Sandbox> {
+        let mut form = self.parse::<Option<SandboxFile>>()?.unwrap_or_default().sandbox;
+        let default = self.default_situation(playground, &mut form);
+        let setup = new_timeline(default.scenario(&Settings::default()))
+            .and_then(|mut timeline| run_script(&mut timeline, default.setup()).map(|()| timeline))
+            .or_else(|error| Diagnostic::err(self.span_of_key("sandbox"), error.to_string()))?;
+        let mut situations = vec![default.clone()];
+        for situation in take(&mut form.situations) {
+            let slug = format!("{}-{}", default.slug, situations.len() + 1);
+            situations.push(Lesson { slug, ..self.situation(&default, situation, read_script)? });
+        }
+        let offsets = [
+            self.offsets(form.offsets.iter().map(String::as_str), "sandbox"),
+            default.steps[0].rules().map(|rules| rules.clocks.clone()).unwrap_or_default(),
+        ];
+        Ok(Sandbox {
+            figures: self.figures(&default, &mut form),
+            assumptions: Assumption::all(spec, &default),
+            protocol: default.protocol,
+            clocks: form.clocks,
+            offsets: offsets.into_iter().find(|it| !it.is_empty()).unwrap_or(DEFAULT_OFFSETS.to_vec()),
+            skews_offset: spec.reads_time_of_day,
+            sizes: form.sizes,
+            situations,
+            setup_length: setup.interventions().len(),
+        })
+    }
+
+    fn caption(&self, text: Option<&SpannedText>) -> Option<Vec<Block>> {
+        Some(vec![Block::Paragraph(self.inlines(text?))])
+    }
+
+    fn figures(&self, default: &Lesson, form: &mut SandboxForm) -> Vec<(String, FigureKind)> {
+        if form.figures.0.is_empty() {
+            let own = default.casting.figure.filter(|kind| is_panel_figure(*kind));
+            return own.map(|kind| ("Figure".to_owned(), kind)).into_iter().collect();
+        }
+        let listed = take(&mut form.figures).0.into_iter();
+        listed.filter_map(|(title, kind)| Some((title.0.value, self.variant("figure", &kind.0)?))).collect()
+    }
+
+    /// Applies the sandbox's changes to the playground, and leaves out the text that belongs to its lesson.
+    fn default_situation(&self, mut lesson: Lesson, form: &mut SandboxForm) -> Lesson {
+        let own_casting = self.casting(take(&mut form.cast), take(&mut form.colors), None);
+        lesson.casting = lesson.casting_at(0).with(&own_casting);
+        let labels = reveal(lesson.labels_at(0), &presentation::presentation_of(&lesson.protocol).labels);
+        lesson.labels = lower::labels(self, take(&mut form.words), &labels);
+        lesson.layout = form.layout.take().unwrap_or_else(|| lesson.layout_at(0).clone());
+        lesson.nodes = form.nodes.unwrap_or(lesson.nodes);
+        lesson.set = latest_settings([take(&mut lesson.set), take(&mut form.set).0].concat());
+
+        let Step { title, prose, mut stage, mut playground, per_second, chart, goals, .. } = lesson.steps.remove(0);
+        if let Some(script) = form.before.take() {
+            stage.get_or_insert_default().before = self.script(script);
+        }
+        if let Some(requests) = form.requests.take() {
+            let unlimited = |request| ClientRequest { times: Rules::UNLIMITED, ..self.request(request) };
+            playground.get_or_insert_default().rules.requests = requests.into_iter().map(unlimited).collect();
+        }
+        let outcome = take(&mut form.outcome).into_iter().map(|rule| self.outcome_rule(rule)).collect();
+        let title = form.title.take().unwrap_or(title);
+        let prose = self.caption(form.about.as_ref()).unwrap_or(prose);
+        lesson.title.clone_from(&title);
+        lesson.steps = vec![Step { title, prose, stage, playground, per_second, chart, goals, outcome, ..Step::default() }];
+        rules::link_steps(&mut lesson);
+        Lesson {
+            slug: format!("{}-sandbox", lesson.protocol),
+            summary: String::new(),
+            objectives: vec![],
+            keywords: vec![],
+            glossary: vec![],
+            syllabus: Default::default(),
+            ..lesson
+        }
+    }
+
+    fn situation(&self, default: &Lesson, form: SituationForm, read_script: ReadScript<'_>) -> CompileResult<Lesson> {
+        let error = |message: String| Diagnostic { span: self.span_of(&form.title), message };
+        let shorten = |script: &str| match &form.until {
+            Some(line) => (script.split_once(&format!("\n{line}")).map(|(start, _)| start.to_owned()))
+                .ok_or_else(|| error(format!("no line after the first starts with `{line}`"))),
+            None => Ok(script.to_owned()),
+        };
+        let mut lesson = Lesson { title: form.title.0.value.clone(), ..default.clone() };
+        let dares = take(&mut lesson.steps[0].goals);
+        let (opening, mut script) = match (&form.dare, &form.script) {
+            (Some(_), Some(_)) => return Err(error("expected a `dare` or a `script`, but not both".to_owned())),
+            (Some(id), None) => {
+                let dare = dares.iter().find(|dare| dare.id == *id);
+                (default.setup(), shorten(&dare.ok_or_else(|| error(format!("unknown dare `{id}`")))?.solution)?)
+            }
+            (None, Some(name)) => {
+                let text = Some(read_script(name)).filter(|text| !text.is_empty());
+                let text = shorten(&text.ok_or_else(|| error(format!("unknown script `{name}`")))?)?;
+                let script = Script::parse(&text).map_err(|cause| error(cause.to_string()))?;
+                lesson.set_scenario(&script.scenario(default.scenario(&Settings::default())));
+                ("", script.without_header().to_string())
+            }
+            (None, None) => (default.setup(), String::new()),
+        };
+        script.extend(form.then.into_iter().map(|line| format!("\n{}", self.script(line))));
+        // The expectations needn't hold once the learner has turned off a rule.
+        let is_command = |line: &&str| !line.is_empty() && !line.starts_with('#') && !line.starts_with("expect ");
+        let commands: Vec<&str> = script.lines().filter(is_command).collect();
+        lesson.set = latest_settings([lesson.set, form.set.0].concat());
+
+        let step = &mut lesson.steps[0];
+        step.title.clone_from(&lesson.title);
+        step.prose = self.caption(form.about.as_ref()).unwrap_or_default();
+        step.stage.get_or_insert_default().before = format!("{opening}\n{}", commands.join("\n"));
+        let playground = step.playground.get_or_insert_default();
+        playground.waits = false;
+        playground.controls.iter_mut().for_each(|control| control.start = value_after(control, &commands));
+        lesson.remove_stale_controls(default);
+        Ok(lesson)
+    }
+}
+
+/// Shows the roles, messages and timers that a lesson hides, in the words of the protocol's presentation.
+fn reveal(mut labels: Labels, presentation: &Labels) -> Labels {
+    for (own, base) in [(&mut labels.roles, &presentation.roles), (&mut labels.messages, &presentation.messages)] {
+        own.retain(|(_, label)| !label.is_empty());
+        let missing: Vec<_> = base.iter().filter(|(term, _)| own.iter().all(|it| it.0 != *term)).cloned().collect();
+        own.extend(missing);
+    }
+    labels.revealed()
+}
+
+/// Keeps only the last setting of each knob.
+fn latest_settings(settings: Vec<Setting>) -> Vec<Setting> {
+    let mut latest: Vec<Setting> = vec![];
+    for setting in settings {
+        latest.retain(|earlier| earlier.knob != setting.knob);
+        latest.push(setting);
+    }
+    latest
+}
+
+/// Returns the index of the value that a control has after `commands`. A value is recognized by the last line of its script.
+fn value_after(control: &Control, commands: &[&str]) -> usize {
+    let sets = |command: &str, value| control.script(value).is_some_and(|it| it.lines().last() == Some(command));
+    let value_of = |command: &&str| (0..control.values.len()).find(|value| sets(command, *value));
+    commands.iter().rev().find_map(value_of).unwrap_or(control.start)
+}

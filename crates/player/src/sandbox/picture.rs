@@ -1,0 +1,81 @@
+//! Turns a playground's picture into the sandbox's: the network has the stage, and figures of state go to the panel.
+
+use faultline_course::{Arrangement, Lesson, Rules, Settings};
+use faultline_scene::{Node, NodeMap, Part, Scene, is_panel_figure};
+
+use crate::prepare::prepare_setup;
+use crate::staging::bare_scene;
+
+/// Returns a one-step playground as the sandbox shows it.
+///
+/// Its machines get room for the tools. Its figure leaves the stage, unless it's the network or is needed to play, and
+/// it keeps its template if that still suits the cast. The result is for the stage only, and doesn't survive saving.
+#[must_use]
+pub fn restage(mut lesson: Lesson) -> Lesson {
+    (lesson.casting, lesson.layout) = (lesson.casting_at(0), lesson.layout_at(0).clone());
+    let Some(step) = lesson.steps.first_mut() else { return lesson };
+    (step.casting, step.layout) = (None, None);
+    step.labels.iter_mut().chain([&mut lesson.labels]).for_each(|labels| labels.no_timers = false);
+    let rules = step.rules().cloned().unwrap_or_default();
+    lesson.casting.has_tools = true;
+    lesson.casting.fallible_screens.clone_from(&rules.targets);
+
+    let Ok(run) = prepare_setup(&lesson, 0, &Settings::default()) else { return lesson };
+    let mut scene = bare_scene(&lesson, 0, &run.timeline);
+    // The code that draws the figure may not have been fetched yet.
+    scene.figure = lesson.casting.figure.and_then(|kind| run.timeline.world().figure(kind));
+    if lesson
+        .casting
+        .figure
+        .is_some_and(|kind| !is_panel_figure(kind) || has_controls_in_figure(&scene, &rules))
+    {
+        return lesson;
+    }
+    lesson.casting.figure = None;
+    // The machines that were only rows of the figure now need cards.
+    let shown = Part { hidden: Some(false), ..Part::default() };
+    lesson.casting.parts.extend(scene.row_heads.iter().map(|node| (node.key.clone(), shown.clone())));
+    let nodes = bare_scene(&lesson, 0, &run.timeline).nodes;
+    if !suits(&lesson.layout, &nodes) {
+        lesson.layout = template_for(&nodes);
+    }
+    lesson
+}
+
+/// Returns `true` if a request is made with a knob or a button on the figure.
+fn has_controls_in_figure(scene: &Scene, rules: &Rules) -> bool {
+    rules.requests.iter().any(|request| {
+        let sender = scene.nodes.iter().find(|node| node.key == request.by);
+        !request.stops.is_empty()
+            || sender.is_some_and(|node| scene.has_request_in_figure(node, &request.label))
+    })
+}
+
+/// Returns `true` if a template has a place for each of `nodes`, and needs no figure.
+fn suits(template: &Arrangement, nodes: &[Node]) -> bool {
+    match template {
+        Arrangement::Auto | Arrangement::Rows | Arrangement::Hub | Arrangement::Sites => false,
+        Arrangement::Map(map) => nodes.iter().all(|node| map.has_place_for(&node.key)),
+        Arrangement::Cluster => {
+            Arrangement::CLUSTER_SIZES.contains(&nodes.iter().filter(|node| !node.is_client).count())
+        }
+        _ => true,
+    }
+}
+
+fn template_for(nodes: &[Node]) -> Arrangement {
+    let (clients, servers): (Vec<&Node>, Vec<&Node>) = nodes.iter().partition(|node| node.is_client);
+    let are_peers = servers.iter().all(|node| node.group == servers[0].group);
+    match (&clients[..], &servers[..]) {
+        ([left, right], [first, second]) => {
+            let [left, first, second, right] = [left, first, second, right].map(|node| &node.key);
+            let wide = vec![format!(". {first} . {second} ."), format!("{left} {right}")];
+            Arrangement::Map(NodeMap {
+                wide,
+                tall: vec![format!("{first} {second}"), format!("{left} {right}")],
+            })
+        }
+        _ if are_peers && suits(&Arrangement::Cluster, nodes) => Arrangement::Cluster,
+        _ => Arrangement::Auto,
+    }
+}
