@@ -118,7 +118,8 @@ impl Claim {
         if let Some(values) = self.knobs.get(knob.knob.name) {
             return values.contains(&value);
         }
-        let mut faults = Vec::from_iter(Hazard::of_network(knob.knob.name, value).filter(|_| knob.environment));
+        let mut faults =
+            Vec::from_iter(Hazard::of_network(knob.knob.name, value).filter(|_| knob.environment));
         let is_timing = matches!(
             knob.knob.kind,
             KnobKind::Duration { .. } | KnobKind::Latency | KnobKind::Bandwidth | KnobKind::Probability

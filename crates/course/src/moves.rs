@@ -378,7 +378,8 @@ impl Rules {
                 let Some(client) = world.cast().find(&request.by) else { return vec![] };
                 let value = request.stops.get(stop).map(|(value, _)| value.to_string());
                 let value = value.or_else(|| next_value(request, client, world));
-                let operation = value.map_or_else(|| request.run.clone(), |value| request.run.replace('$', &value));
+                let operation =
+                    value.map_or_else(|| request.run.clone(), |value| request.run.replace('$', &value));
                 vec![Action::Invoke(client, operation)]
             }
             Gesture::Deliver(id) => vec![Action::Deliver(id)],

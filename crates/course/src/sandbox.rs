@@ -13,7 +13,8 @@ pub use self::assumptions::{Assumption, Breach};
 use crate::{Lesson, Recap, RuleCard, Setting, Settings, Stage, Step};
 
 /// The protocols that the list of sandboxes starts with.
-pub const FEATURED: [&str; 6] = ["raft", "paxos", "two-phase-commit", "last-writer-wins", "lease-lock", "gossip"];
+pub const FEATURED: [&str; 6] =
+    ["raft", "paxos", "two-phase-commit", "last-writer-wins", "lease-lock", "gossip"];
 
 /// The data of a protocol's sandbox page.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

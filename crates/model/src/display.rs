@@ -82,7 +82,6 @@ pub trait ProtocolDisplay: Protocol {
         None
     }
 
-
     /// Returns the figure of the given kind, if the protocol has one. A figure shows state across nodes, such
     /// as their logs.
     fn figure(state: &GlobalState<'_, Self>, kind: FigureKind) -> Option<Figure> {

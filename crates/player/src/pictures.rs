@@ -103,7 +103,9 @@ mod tests {
 
     #[test]
     fn cards_show_the_machines_without_handles_or_commentary() {
-        for frame in [of_lesson(load("raft-elections")), of_sandbox(&content::sandbox("raft", "").unwrap().unwrap())] {
+        for frame in
+            [of_lesson(load("raft-elections")), of_sandbox(&content::sandbox("raft", "").unwrap().unwrap())]
+        {
             let frame = frame.unwrap();
             let keys: Vec<Key> = frame.items.iter().chain(&frame.moving).map(|item| item.key).collect();
             assert!(keys.iter().any(|key| matches!(key, Key::Node(_))), "{keys:?}");

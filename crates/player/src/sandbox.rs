@@ -6,7 +6,9 @@ mod recast;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_course::sandbox::{Sandbox, extract};
-use faultline_course::{Arrangement, Casting, ClientRequest, FaultMove, Labels, Lesson, Playground, Rules, Settings, Stage, Step};
+use faultline_course::{
+    Arrangement, Casting, ClientRequest, FaultMove, Labels, Lesson, Playground, Rules, Settings, Stage, Step,
+};
 use faultline_i18n::tr;
 use faultline_sim::{Scenario, Timeline};
 
@@ -57,16 +59,21 @@ pub fn of_step(lesson: &Lesson, step: usize, timeline: &Timeline) -> Lesson {
     let own = base.steps.remove(0);
     let playground = own.playground.clone().unwrap_or_else(|| {
         let Rules { requests, timers, .. } = own.turn_rules().cloned().unwrap_or_default();
-        let requests = requests.into_iter().map(|it| ClientRequest { times: Rules::UNLIMITED, ..it }).collect();
-        let hidden = base.casting.parts.iter().filter_map(|(key, part)| Some((key.clone(), part.hidden?))).collect();
+        let requests =
+            requests.into_iter().map(|it| ClientRequest { times: Rules::UNLIMITED, ..it }).collect();
+        let hidden =
+            base.casting.parts.iter().filter_map(|(key, part)| Some((key.clone(), part.hidden?))).collect();
         let rules = Rules { requests, timers, hidden, ..plain_rules() };
         Playground { rules, dots: own.per_second.is_some(), ..Playground::default() }
     });
     let Step { title, stage, per_second, chart, .. } = own;
     let step = Step { title, stage, per_second, chart, playground: Some(playground), ..Step::default() };
-    let mut fitted = fit(&Lesson { slug: String::new(), steps: vec![step], puzzle: None, ..base }, timeline.scenario());
+    let mut fitted =
+        fit(&Lesson { slug: String::new(), steps: vec![step], puzzle: None, ..base }, timeline.scenario());
     // A dial or a follow-up can have a setup of its own.
-    let begins_run = |setup: Timeline| setup.len() <= timeline.len() && timeline.interventions().starts_with(setup.interventions());
+    let begins_run = |setup: Timeline| {
+        setup.len() <= timeline.len() && timeline.interventions().starts_with(setup.interventions())
+    };
     if !setup(&fitted).is_some_and(begins_run) {
         fitted.steps[0].stage = Some(Stage::default());
     }
@@ -78,11 +85,13 @@ fn fit(authored: &Lesson, scenario: &Scenario) -> Lesson {
     let mut lesson = authored.clone();
     lesson.set_scenario(scenario);
     if lesson.protocol != authored.protocol {
-        (lesson.casting, lesson.labels, lesson.layout) = (Casting::default(), Labels::default(), Arrangement::Auto);
+        (lesson.casting, lesson.labels, lesson.layout) =
+            (Casting::default(), Labels::default(), Arrangement::Auto);
         lesson.card.lines.clear();
         let playground = Some(Playground { rules: plain_rules(), ..Playground::default() });
         lesson.steps = vec![Step { playground, stage: Some(Stage::default()), ..Step::default() }];
-    } else if let (Ok(old), Ok(new)) = (catalog::cast(&authored.scenario(&Settings::default())), catalog::cast(scenario))
+    } else if let (Ok(old), Ok(new)) =
+        (catalog::cast(&authored.scenario(&Settings::default())), catalog::cast(scenario))
         && old != new
     {
         recast(&mut lesson, &old, &new);

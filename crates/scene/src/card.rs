@@ -171,6 +171,8 @@ pub(crate) const COMFORTABLE_ART: f64 = 56.0;
 pub(crate) const MIN_ART: f64 = 20.0;
 /// The distance between a queue's dots below which they would blur together.
 const MIN_QUEUE_PITCH: f64 = 4.0;
+/// The length of the longest name that shares its line with a status.
+const MAX_SHORT_NAME: usize = 3;
 const GAP: f64 = 6.0;
 const BAR_WIDTH: f64 = 36.0;
 /// The vertical distance between two pills.
@@ -491,12 +493,19 @@ impl Style {
                     title.len() as f64 * name.line_height() + status.len() as f64 * label.line_height();
                 // A name as short as "S1" shares its line with the status.
                 let one_line = self.title_width(&node.name, &node.status);
-                if self.form == Form::Tall
-                    && screen.is_none()
-                    && node.name.len() <= 3
-                    && one_line <= self.wrap
-                {
+                let shares_line =
+                    self.form == Form::Tall && screen.is_none() && node.name.len() <= MAX_SHORT_NAME;
+                if shares_line && one_line <= self.wrap {
                     (width, size.caption) = (one_line, name.line_height());
+                } else if shares_line
+                    && node.props.takes_tools
+                    && let Some((role, epoch)) = node.status.split_once(" · ")
+                {
+                    let title = self
+                        .title_width(&node.name, role)
+                        .max(self.title_width(&node.name, &node.status_word));
+                    (width, size.caption) =
+                        (title.max(label.width(epoch)), name.line_height() + label.line_height());
                 }
                 if let Some((_, value)) = node.widest_atom.as_ref().filter(|_| !rows.is_empty()) {
                     width = width.max(self.scale.atom_width(value));
@@ -594,12 +603,23 @@ impl Style {
             pen.paragraph(class, bounds, Align::Center, label, status);
             return limit;
         }
-        if !status.is_empty() && limit < name.line_height() + label.line_height() {
-            let width = self.title_width(&node.name, status).min(bounds.width);
-            let mut line = Rect::around(bounds.center(), width, limit);
+        let draw_title = |pen: &mut Pen, line: Rect, status: &str| {
+            let width = self.title_width(&node.name, status).min(line.width);
+            let mut line = Rect::around(line.center(), width, line.height);
             pen.text("name", line.take_left(name.width(&node.name) + GAP), Align::Left, name, &node.name);
             pen.text(class, line, Align::Left, label, status);
+        };
+        let two_lines = name.line_height() + label.line_height();
+        if !status.is_empty() && limit < two_lines {
+            draw_title(pen, Rect::around(bounds.center(), bounds.width, limit), status);
             return limit;
+        }
+        // In the sandbox, a role joins a short name even if the epoch has to go below them.
+        let shares_line = node.takes_tools && self.form == Form::Tall && node.name.len() <= MAX_SHORT_NAME;
+        if let Some((role, epoch)) = status.split_once(" · ").filter(|_| shares_line) {
+            draw_title(pen, bounds.take_top(name.line_height()), role);
+            pen.text(class, bounds.take_top(label.line_height()), Align::Center, label, epoch);
+            return two_lines;
         }
         let status_room = if status.is_empty() { 0.0 } else { label.line_height() };
         let name_height = (name.wrap(&node.name, bounds.width).len() as f64 * name.line_height())

@@ -2,6 +2,7 @@
 
 use thiserror::Error;
 
+use crate::frame::INK_MARGIN;
 use crate::geometry::rect;
 use crate::{Frame, Gesture, Item, Key, MIN_HANDLE_DISTANCE, Mark};
 
@@ -49,6 +50,9 @@ pub fn check(frame: &Frame) -> Vec<Defect> {
             match (item.key, other.key) {
                 // A reason may use the room that a card has to spare.
                 (Key::Node(_), Key::Reason(_)) => item.ink().any(|ink| ink.overlaps(other.bounds)),
+                (Key::Node(_), Key::Message(_) | Key::Lost(_)) if frame.shares_cards => {
+                    is_overlap && item.ink().any(|ink| ink.inflated(-INK_MARGIN).overlaps(other.bounds))
+                }
                 _ => is_overlap && (!is_handle_on(other, item) || covers_text(other, item)),
             }
         };

@@ -147,11 +147,15 @@ fn describe_node(
     let is_running = face != Face::Crashed;
     let dial = dial(view, casting, overlay);
     let takes_tools = casting.has_tools && casting.takes_tools(view);
-    let is_timer_essential =
-        takes_tools || overlay.handles.iter().any(|handle| handle.gesture == Gesture::TimeOut(view.node));
+    let is_timer_essential = if casting.has_tools {
+        takes_tools
+    } else {
+        overlay.handles.iter().any(|handle| handle.gesture == Gesture::TimeOut(view.node))
+    };
     let timer = view.timer_arc.and_then(|index| view.timers.get(index)).filter(|timer| {
-        is_running
-            && (is_timer_essential || part.shows.as_ref().is_none_or(|shows| shows.contains(&timer.kind)))
+        let is_shown =
+            !casting.has_tools && part.shows.as_ref().is_none_or(|shows| shows.contains(&timer.kind));
+        is_running && (is_timer_essential || is_shown)
     });
 
     let mut node = Node {

@@ -18,6 +18,9 @@ use crate::{
     Staging, Target, annotations, buttons, clock_face, controls, messages, plan, screen, waiting,
 };
 
+/// The margin around each part of [`Item::ink`].
+pub(crate) const INK_MARGIN: f64 = 3.0;
+
 /// Everything to draw, from back to front: `items`, then `moving`, then `particles`.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Frame {
@@ -37,6 +40,8 @@ pub struct Frame {
     pub omitted: Vec<String>,
     /// The name of the lesson's template, if the run doesn't fit it and the default has taken its place.
     pub misfit: Option<&'static str>,
+    /// Whether moving messages may use the room that cards have to spare.
+    pub(crate) shares_cards: bool,
     pub(crate) gauges: Vec<(NodeId, Gauge)>,
     knobs: Vec<(Gesture, Vec<Point>)>,
     crack: Crack,
@@ -202,7 +207,7 @@ impl Item {
             Shape::Rect(bounds, _) | Shape::Art(bounds, ..) => Some(bounds),
             _ => mark.text().map(|(.., bounds)| bounds),
         };
-        self.marks.iter().filter_map(bounds).map(|it| it.shifted(self.at).inflated(3.0))
+        self.marks.iter().filter_map(bounds).map(|it| it.shifted(self.at).inflated(INK_MARGIN))
     }
 
     /// Returns the bounds of what is visible. For a card, which has room to spare, that's less than [`Item::bounds`].
@@ -233,7 +238,7 @@ impl Item {
 /// Draws `scene` at the true time `time_us`, which is at or after the scene's event.
 pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     let mut frame = Frame { width: layout.canvas.width, height: layout.canvas.height, ..Frame::default() };
-    frame.misfit = layout.misfit;
+    (frame.misfit, frame.shares_cards) = (layout.misfit, scene.has_tools);
     frame.crack = Crack::new(layout, scene);
     frame.draw_background(layout);
     let annotations = annotations::items(layout, scene);
@@ -425,9 +430,22 @@ impl Frame {
     fn draw_network_handles(&mut self, layout: &Layout, scene: &Scene) {
         let layout = self.adjusted_layout.as_deref().unwrap_or(layout);
         self.obstacles = self.items.iter().filter(|item| item.is_solid).map(|item| item.bounds).collect();
+        let undoing = self
+            .items
+            .iter()
+            .filter(|item| scene.has_tools && matches!(item.key, Key::Handle(it) if it.undoes_fault()));
+        self.obstacles
+            .extend(undoing.map(|item| Rect::around(item.at, MIN_HANDLE_DISTANCE, MIN_HANDLE_DISTANCE)));
         self.items.extend(buttons::items(layout, scene, self.crack.line(), &mut self.obstacles));
         self.waiting = self.items.extract_if(.., |item| layout.figure_messages.contains(&item.key)).collect();
         self.waiting.extend(waiting::items(layout, scene, &mut self.obstacles));
+        if scene.has_tools {
+            // The cards' spare room is too much for moving messages to avoid.
+            for card in self.items.iter().filter(|item| matches!(item.key, Key::Node(_))).take(MAX_WIRES) {
+                self.obstacles.retain(|it| *it != card.bounds);
+                self.obstacles.extend(card.ink().map(|it| it.inflated(-INK_MARGIN)));
+            }
+        }
     }
 
     fn draw_links(&mut self, layout: &Layout, scene: &Scene, cards: &[Item], mut obstacles: Vec<Rect>) {

@@ -154,8 +154,11 @@ fn place_with(
         let is_lost = !is_live(&message);
         let is_resting = is_resting(layout, scene, message);
         let wants_label = is_sparse || message.tappable && scene.paused;
-        let largest =
-            Envelope { font: layout.message_font, is_large: wire.is_roomy && labels == Labels::Below };
+        let largest = Envelope {
+            font: layout.message_font,
+            is_large: (wire.is_roomy || scene.has_tools && layout.canvas.is_roomy())
+                && labels == Labels::Below,
+        };
         let in_file =
             wants_label.then(|| single_file_range(largest, scene, message, &wire, time_us)).flatten();
         let is_stacked = in_file.is_none() && wire.labeled.is_some() && wire.direction(0.5).x.abs() > 0.9;
@@ -184,9 +187,12 @@ fn place_with(
             (!misleads).then_some((envelope, (bounds, t)))
         };
         // A label below its envelope is narrower, which suits the corridor of a docked figure.
-        let has_other_shape = largest.is_large || layout.dock.is_some();
-        let is_echo =
-            wants_label && !is_resting && !is_lost && is_echo(layout, scene, message, largest.size(ems));
+        let has_other_shape = largest.is_large || layout.dock.is_some() || scene.has_tools;
+        let is_echo = wants_label
+            && !scene.has_tools
+            && !is_resting
+            && !is_lost
+            && is_echo(layout, scene, message, largest.size(ems));
         if wants_label
             && !is_echo
             && labels != Labels::None

@@ -72,7 +72,7 @@ pub(crate) struct PropNeeds {
     /// Whether the node has each kind of [`Button`].
     buttons: [bool; 4],
     /// Whether the power button's place serves all of the sandbox's tools.
-    takes_tools: bool,
+    pub takes_tools: bool,
     /// The widest caption of a button or the timer.
     caption: String,
     /// The text of every request.
@@ -154,6 +154,7 @@ impl PropNeeds {
         if has_buttons {
             // A button stays clear of the timer on a disc's rim.
             let inner = match stance {
+                Stance::OnDisc if self.takes_tools => art * 0.42 + radius,
                 Stance::OnDisc if props.is_roomy() => art * 0.58 + radius,
                 Stance::OnDisc => art * 0.48 + radius,
                 _ if self.takes_tools && !props.is_roomy() => art * 0.5,

@@ -157,7 +157,8 @@ impl System {
             known.push(role);
         }
         known.contains(&role)
-            || (self.cluster.cast.kind(node) == Kind::Server && !self.protocol.manual_forms(Kind::Server).is_empty())
+            || (self.cluster.cast.kind(node) == Kind::Server
+                && !self.protocol.manual_forms(Kind::Server).is_empty())
     }
 
     pub(crate) fn parse_operation(&self, text: &str) -> Result<Rc<dyn Value>, ActionError> {

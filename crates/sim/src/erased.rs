@@ -12,8 +12,8 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-use faultline_model::{Kind, 
-    Annotation, Cast, Citations, Correction, Duration, Member, MessageLabel, Metadata, NodeEnv, NodeId,
+use faultline_model::{
+    Annotation, Cast, Citations, Correction, Duration, Kind, Member, MessageLabel, Metadata, NodeEnv, NodeId,
     NodeSummary, OpForm, OpId, Reason, Renaming, Rng, StableHasher, Time, TimerChange,
 };
 

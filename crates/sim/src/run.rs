@@ -218,9 +218,9 @@ pub(crate) fn check_action(action: &Action) -> Result<(), String> {
         Action::Bandwidth(_, _, Some(bandwidth)) if !bandwidth.is_valid() => {
             Err("has a bandwidth outside the range 1B/s to 1000GB/s".to_owned())
         }
-        Action::Drift(_, ppm) if !(Clock::MIN_DRIFT_PPM..=Clock::MAX_DRIFT_PPM).contains(ppm) => {
-            Err(format!("has a drift outside the range {} to {} ppm", Clock::MIN_DRIFT_PPM, Clock::MAX_DRIFT_PPM))
-        }
+        Action::Drift(_, ppm) if !(Clock::MIN_DRIFT_PPM..=Clock::MAX_DRIFT_PPM).contains(ppm) => Err(
+            format!("has a drift outside the range {} to {} ppm", Clock::MIN_DRIFT_PPM, Clock::MAX_DRIFT_PPM),
+        ),
         Action::Slow(_, percent) | Action::DiskSlow(_, percent)
             if !(1..=Run::MAX_SLOWDOWN_PERCENT).contains(percent) =>
         {

@@ -22,9 +22,7 @@ mod translated;
 use std::fmt::Write as _;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
-use faultline_course::{
-    Block, CompileError, Inline, Lesson, SITE_LINKS, Step, content, footer_links,
-};
+use faultline_course::{Block, CompileError, Inline, Lesson, SITE_LINKS, Step, content, footer_links};
 use faultline_i18n::msg;
 use faultline_model::KnobKind;
 use faultline_model::text::escape;

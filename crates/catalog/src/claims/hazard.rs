@@ -86,62 +86,66 @@ impl FaultHistory {
         }
     }
 
-/// Returns the assumptions that `action` would break next. `world` only supplies the nodes and their operations.
-pub fn hazards(&self, action: &Action, world: &dyn AnyWorld) -> Vec<Hazard> {
-    let operation = |text: &str| Hazard::Operation(text.split(' ').next().unwrap_or_default().to_owned());
-    match action {
-        Action::Invoke(_, text) => vec![operation(text)],
-        Action::Workload(_) => {
-            let forms = world.cast().iter().filter(|(_, it)| !it.has_left).flat_map(|(node, _)| world.forms(node));
-            forms.map(|form| operation(&form.example)).collect()
+    /// Returns the assumptions that `action` would break next. `world` only supplies the nodes and their operations.
+    pub fn hazards(&self, action: &Action, world: &dyn AnyWorld) -> Vec<Hazard> {
+        let operation = |text: &str| Hazard::Operation(text.split(' ').next().unwrap_or_default().to_owned());
+        match action {
+            Action::Invoke(_, text) => vec![operation(text)],
+            Action::Workload(_) => {
+                let forms = world
+                    .cast()
+                    .iter()
+                    .filter(|(_, it)| !it.has_left)
+                    .flat_map(|(node, _)| world.forms(node));
+                forms.map(|form| operation(&form.example)).collect()
+            }
+            Action::Drop(_)
+            | Action::Cut(..)
+            | Action::Partition(_)
+            | Action::SetLoss(..)
+            | Action::DropAll(..) => {
+                vec![Hazard::Loss]
+            }
+            Action::Duplicate(_) | Action::SetDuplication(..) => vec![Hazard::Duplication],
+            Action::Deliver(_) | Action::SetFifo(..) => vec![Hazard::Reordering],
+            Action::Delay(..) | Action::Catch(_) => vec![Hazard::Delay, Hazard::Reordering],
+            Action::Tune(..) => vec![Hazard::LiveChange],
+            Action::Latency(..)
+            | Action::Bandwidth(..)
+            | Action::Hold(..)
+            | Action::Pause(_)
+            | Action::Slow(..) => vec![Hazard::Delay],
+            Action::DiskLatency(..) | Action::DiskSlow(..) | Action::DiskFull(..) => vec![Hazard::Delay],
+            // A timer that fires early is a clock that runs fast.
+            Action::Fire(..) | Action::Drift(..) | Action::SyncClock(.., Correction::Slew) => {
+                vec![Hazard::ClockDrift]
+            }
+            Action::Skew(..) | Action::JumpClock(..) | Action::SyncClock(.., Correction::Step) => {
+                vec![Hazard::ClockJump]
+            }
+            Action::Crash(node) | Action::Kill(node) => self.hazards_of_crash(*node, world.cast()),
+            Action::Restart(_, Disk::Kept) => vec![Hazard::Restart],
+            Action::Restart(node, Disk::Empty) => {
+                vec![Hazard::Restart, Hazard::DiskLossOf(world.cast().role(*node).to_owned())]
+            }
+            Action::Corrupt(node) => vec![Hazard::DiskLossOf(world.cast().role(*node).to_owned())],
+            Action::MakeByzantine(..) => vec![Hazard::Byzantine],
+            Action::AddNode | Action::Remove(_) => vec![Hazard::Membership],
+            Action::Sync(_)
+            | Action::ProcessNext(_)
+            | Action::IssueNextRequest(_)
+            | Action::EndWorkload
+            | Action::Skip(_) => {
+                vec![]
+            }
+            Action::Heal(..)
+            | Action::HealAll
+            | Action::StopDropping(..)
+            | Action::Release(..)
+            | Action::Resume(_)
+            | Action::MakeHonest(_) => vec![],
         }
-        Action::Drop(_)
-        | Action::Cut(..)
-        | Action::Partition(_)
-        | Action::SetLoss(..)
-        | Action::DropAll(..) => {
-            vec![Hazard::Loss]
-        }
-        Action::Duplicate(_) | Action::SetDuplication(..) => vec![Hazard::Duplication],
-        Action::Deliver(_) | Action::SetFifo(..) => vec![Hazard::Reordering],
-        Action::Delay(..) | Action::Catch(_) => vec![Hazard::Delay, Hazard::Reordering],
-        Action::Tune(..) => vec![Hazard::LiveChange],
-        Action::Latency(..)
-        | Action::Bandwidth(..)
-        | Action::Hold(..)
-        | Action::Pause(_)
-        | Action::Slow(..) => vec![Hazard::Delay],
-        Action::DiskLatency(..) | Action::DiskSlow(..) | Action::DiskFull(..) => vec![Hazard::Delay],
-        // A timer that fires early is a clock that runs fast.
-        Action::Fire(..) | Action::Drift(..) | Action::SyncClock(.., Correction::Slew) => {
-            vec![Hazard::ClockDrift]
-        }
-        Action::Skew(..) | Action::JumpClock(..) | Action::SyncClock(.., Correction::Step) => {
-            vec![Hazard::ClockJump]
-        }
-        Action::Crash(node) | Action::Kill(node) => self.hazards_of_crash(*node, world.cast()),
-        Action::Restart(_, Disk::Kept) => vec![Hazard::Restart],
-        Action::Restart(node, Disk::Empty) => {
-            vec![Hazard::Restart, Hazard::DiskLossOf(world.cast().role(*node).to_owned())]
-        }
-        Action::Corrupt(node) => vec![Hazard::DiskLossOf(world.cast().role(*node).to_owned())],
-        Action::MakeByzantine(..) => vec![Hazard::Byzantine],
-        Action::AddNode | Action::Remove(_) => vec![Hazard::Membership],
-        Action::Sync(_)
-        | Action::ProcessNext(_)
-        | Action::IssueNextRequest(_)
-        | Action::EndWorkload
-        | Action::Skip(_) => {
-            vec![]
-        }
-        Action::Heal(..)
-        | Action::HealAll
-        | Action::StopDropping(..)
-        | Action::Release(..)
-        | Action::Resume(_)
-        | Action::MakeHonest(_) => vec![],
     }
-}
 
     fn hazards_of_crash(&self, node: NodeId, cast: &Cast) -> Vec<Hazard> {
         let role = cast.role(node);
@@ -151,7 +155,8 @@ pub fn hazards(&self, action: &Action, world: &dyn AnyWorld) -> Vec<Hazard> {
             hazards.push(Hazard::MajorityDown);
         }
         let servers = || ["server", "replica", "traitor"].into_iter().flat_map(|role| cast.of_role(role));
-        let has_failed = |id: &NodeId| *id == node || self.crashed.contains(id) || cast.role(*id) == "traitor";
+        let has_failed =
+            |id: &NodeId| *id == node || self.crashed.contains(id) || cast.role(*id) == "traitor";
         let (failed, total) = (servers().filter(has_failed).count(), servers().count());
         hazards.extend((1..=3).filter(|one_in| one_in * failed >= total).map(Hazard::FailedOneIn));
         hazards

@@ -37,7 +37,12 @@ pub(crate) fn compile_sandbox(
 }
 
 impl BlockContext<'_> {
-    fn sandbox(&self, playground: Lesson, spec: &Spec, read_script: ReadScript<'_>) -> CompileResult<Sandbox> {
+    fn sandbox(
+        &self,
+        playground: Lesson,
+        spec: &Spec,
+        read_script: ReadScript<'_>,
+    ) -> CompileResult<Sandbox> {
         let mut form = self.parse::<Option<SandboxFile>>()?.unwrap_or_default().sandbox;
         let default = self.default_situation(playground, &mut form);
         let setup = new_timeline(default.scenario(&Settings::default()))
@@ -88,7 +93,8 @@ impl BlockContext<'_> {
         lesson.nodes = form.nodes.unwrap_or(lesson.nodes);
         lesson.set = latest_settings([take(&mut lesson.set), take(&mut form.set).0].concat());
 
-        let Step { title, prose, mut stage, mut playground, per_second, chart, goals, .. } = lesson.steps.remove(0);
+        let Step { title, prose, mut stage, mut playground, per_second, chart, goals, .. } =
+            lesson.steps.remove(0);
         if let Some(script) = form.before.take() {
             stage.get_or_insert_default().before = self.script(script);
         }
@@ -100,7 +106,17 @@ impl BlockContext<'_> {
         let title = form.title.take().unwrap_or(title);
         let prose = self.caption(form.about.as_ref()).unwrap_or(prose);
         lesson.title.clone_from(&title);
-        lesson.steps = vec![Step { title, prose, stage, playground, per_second, chart, goals, outcome, ..Step::default() }];
+        lesson.steps = vec![Step {
+            title,
+            prose,
+            stage,
+            playground,
+            per_second,
+            chart,
+            goals,
+            outcome,
+            ..Step::default()
+        }];
         rules::link_steps(&mut lesson);
         Lesson {
             slug: format!("{}-sandbox", lesson.protocol),
@@ -113,7 +129,12 @@ impl BlockContext<'_> {
         }
     }
 
-    fn situation(&self, default: &Lesson, form: SituationForm, read_script: ReadScript<'_>) -> CompileResult<Lesson> {
+    fn situation(
+        &self,
+        default: &Lesson,
+        form: SituationForm,
+        read_script: ReadScript<'_>,
+    ) -> CompileResult<Lesson> {
         let error = |message: String| Diagnostic { span: self.span_of(&form.title), message };
         let shorten = |script: &str| match &form.until {
             Some(line) => (script.split_once(&format!("\n{line}")).map(|(start, _)| start.to_owned()))
@@ -123,10 +144,15 @@ impl BlockContext<'_> {
         let mut lesson = Lesson { title: form.title.0.value.clone(), ..default.clone() };
         let dares = take(&mut lesson.steps[0].goals);
         let (opening, mut script) = match (&form.dare, &form.script) {
-            (Some(_), Some(_)) => return Err(error("expected a `dare` or a `script`, but not both".to_owned())),
+            (Some(_), Some(_)) => {
+                return Err(error("expected a `dare` or a `script`, but not both".to_owned()));
+            }
             (Some(id), None) => {
                 let dare = dares.iter().find(|dare| dare.id == *id);
-                (default.setup(), shorten(&dare.ok_or_else(|| error(format!("unknown dare `{id}`")))?.solution)?)
+                (
+                    default.setup(),
+                    shorten(&dare.ok_or_else(|| error(format!("unknown dare `{id}`")))?.solution)?,
+                )
             }
             (None, Some(name)) => {
                 let text = Some(read_script(name)).filter(|text| !text.is_empty());
@@ -139,7 +165,8 @@ impl BlockContext<'_> {
         };
         script.extend(form.then.into_iter().map(|line| format!("\n{}", self.script(line))));
         // The expectations needn't hold once the learner has turned off a rule.
-        let is_command = |line: &&str| !line.is_empty() && !line.starts_with('#') && !line.starts_with("expect ");
+        let is_command =
+            |line: &&str| !line.is_empty() && !line.starts_with('#') && !line.starts_with("expect ");
         let commands: Vec<&str> = script.lines().filter(is_command).collect();
         lesson.set = latest_settings([lesson.set, form.set.0].concat());
 
@@ -157,9 +184,12 @@ impl BlockContext<'_> {
 
 /// Shows the roles, messages and timers that a lesson hides, in the words of the protocol's presentation.
 fn reveal(mut labels: Labels, presentation: &Labels) -> Labels {
-    for (own, base) in [(&mut labels.roles, &presentation.roles), (&mut labels.messages, &presentation.messages)] {
+    for (own, base) in
+        [(&mut labels.roles, &presentation.roles), (&mut labels.messages, &presentation.messages)]
+    {
         own.retain(|(_, label)| !label.is_empty());
-        let missing: Vec<_> = base.iter().filter(|(term, _)| own.iter().all(|it| it.0 != *term)).cloned().collect();
+        let missing: Vec<_> =
+            base.iter().filter(|(term, _)| own.iter().all(|it| it.0 != *term)).cloned().collect();
         own.extend(missing);
     }
     labels.revealed()
@@ -177,7 +207,8 @@ fn latest_settings(settings: Vec<Setting>) -> Vec<Setting> {
 
 /// Returns the index of the value that a control has after `commands`. A value is recognized by the last line of its script.
 fn value_after(control: &Control, commands: &[&str]) -> usize {
-    let sets = |command: &str, value| control.script(value).is_some_and(|it| it.lines().last() == Some(command));
+    let sets =
+        |command: &str, value| control.script(value).is_some_and(|it| it.lines().last() == Some(command));
     let value_of = |command: &&str| (0..control.values.len()).find(|value| sets(command, *value));
     commands.iter().rev().find_map(value_of).unwrap_or(control.start)
 }

@@ -5,7 +5,10 @@ use std::sync::LazyLock;
 
 use faultline_catalog::claims::Spec;
 
-use super::{CONTENT_DIR, LessonFile, originals, playground_owner, protocol_files, protocol_path, read_repository_file, translations};
+use super::{
+    CONTENT_DIR, LessonFile, originals, playground_owner, protocol_files, protocol_path,
+    read_repository_file, translations,
+};
 use crate::compiler::compile_sandbox;
 use crate::sandbox::{Sandbox, find};
 use crate::{CompileError, Lesson, Translation, TranslationProblem};
@@ -25,19 +28,28 @@ impl SandboxSource {
         let playground = find(protocol, [lesson])?;
         let slugs = [playground.slug.clone(), lesson.slug.clone()];
         let spec = Spec::parse(protocol, ASSUMPTIONS.get(protocol)?);
-        let read_script = |name: &str| read_repository_file(&protocol_path(protocol, &format!("scripts/{name}.txt")));
-        let sandbox = compile_sandbox(&protocol_path(protocol, "presentation.yaml"), playground, &spec, &read_script);
+        let read_script =
+            |name: &str| read_repository_file(&protocol_path(protocol, &format!("scripts/{name}.txt")));
+        let sandbox =
+            compile_sandbox(&protocol_path(protocol, "presentation.yaml"), playground, &spec, &read_script);
         Some(sandbox.map(|sandbox| SandboxSource { sandbox, slugs }))
     }
 
     /// Returns the sandbox in each language that its playground has among `files`. The text that the playground lacks
     /// comes from `content/sandboxes.<language>.po`.
-    pub fn translate(&self, files: &[LessonFile]) -> Result<Vec<(Sandbox, Vec<TranslationProblem>)>, CompileError> {
+    pub fn translate(
+        &self,
+        files: &[LessonFile],
+    ) -> Result<Vec<(Sandbox, Vec<TranslationProblem>)>, CompileError> {
         let translate = |file: &LessonFile| {
             let language = file.language().unwrap_or_default();
             let path = format!("{CONTENT_DIR}/sandboxes.{language}.po");
             let shared = LessonFile { text: read_repository_file(&path), path };
-            let mut translation = if shared.text.is_empty() { Translation::new(language) } else { shared.parse_translation()? };
+            let mut translation = if shared.text.is_empty() {
+                Translation::new(language)
+            } else {
+                shared.parse_translation()?
+            };
             translation.extend(file.parse_translation()?);
             Ok(translation.apply_to_sandbox(&self.sandbox))
         };
@@ -46,7 +58,9 @@ impl SandboxSource {
 }
 
 /// Compiles the sandbox of each protocol that has a playground in `lessons`, in the order of the catalog.
-pub fn sandbox_sources<'l>(lessons: impl Iterator<Item = &'l Lesson> + Clone) -> Result<Vec<SandboxSource>, CompileError> {
+pub fn sandbox_sources<'l>(
+    lessons: impl Iterator<Item = &'l Lesson> + Clone,
+) -> Result<Vec<SandboxSource>, CompileError> {
     let compile = |protocol| lessons.clone().find_map(|lesson| SandboxSource::compile(protocol, lesson));
     faultline_catalog::protocols().iter().filter_map(|entry| compile(entry.slug)).collect()
 }
@@ -56,7 +70,9 @@ pub fn sandbox_sources<'l>(lessons: impl Iterator<Item = &'l Lesson> + Clone) ->
 pub fn sandbox(protocol: &str, language: &str) -> Option<Result<Sandbox, CompileError>> {
     let load = || {
         let owner = playground_owner(protocol, originals(|_| true)?).transpose()?;
-        let Some(source) = owner.and_then(|it| SandboxSource::compile(protocol, &it)).transpose()? else { return Ok(None) };
+        let Some(source) = owner.and_then(|it| SandboxSource::compile(protocol, &it)).transpose()? else {
+            return Ok(None);
+        };
         let mut files = translations()?;
         files.retain(|file| file.language() == Some(language));
         Ok(Some(source.translate(&files)?.pop().map_or(source.sandbox, |(translated, _)| translated)))

@@ -28,10 +28,12 @@ pub enum Breach {
 impl Assumption {
     /// Returns the assumptions that a learner can break, starting from the `default` situation.
     pub(crate) fn all(spec: &Spec, default: &Lesson) -> Vec<Assumption> {
-        let mut claims: Vec<&Claim> = spec.claims.iter().filter(|claim| applies(claim, spec, default)).collect();
+        let mut claims: Vec<&Claim> =
+            spec.claims.iter().filter(|claim| applies(claim, spec, default)).collect();
         claims.sort_by_key(|claim| !matches!(claim.goal, Goal::Safety(_)));
         // Every claim excludes lies that are injected at random, even those of a protocol that is about liars.
-        let expects_lies = default.steps[0].goals.iter().any(|dare| dare.solution.lines().any(|it| it.starts_with("lie ")));
+        let expects_lies =
+            default.steps[0].goals.iter().any(|dare| dare.solution.lines().any(|it| it.starts_with("lie ")));
         let mut assumptions: Vec<Assumption> = vec![];
         for claim in &claims {
             let property = spec.info.properties.iter().find(|it| it.id == claim.goal.to_string());
@@ -54,7 +56,9 @@ impl Assumption {
 
 /// Returns `true` unless the default situation runs a variant of the protocol that doesn't make this claim.
 fn applies(claim: &Claim, spec: &Spec, default: &Lesson) -> bool {
-    let is_variant = |knob: &KnobInfo| !matches!(knob.knob.kind, KnobKind::Rule { .. }) && !starts_within(claim, knob, default);
+    let is_variant = |knob: &KnobInfo| {
+        !matches!(knob.knob.kind, KnobKind::Rule { .. }) && !starts_within(claim, knob, default)
+    };
     !spec.info.knobs.iter().any(is_variant)
 }
 
@@ -70,13 +74,19 @@ fn breaches(claim: &Claim, spec: &Spec, default: &Lesson) -> Vec<(Breach, &'stat
         let allowed = claim.knobs.get(knob.knob.name).filter(|_| starts_within(claim, knob, default))?;
         let text = match knob.knob.kind {
             KnobKind::Rule { .. } => "The protocol relies on the rule “{name}”, which is turned off.",
-            KnobKind::Flag | KnobKind::Choice { .. } => "The protocol’s guarantees assume another setting of “{name}”.",
+            KnobKind::Flag | KnobKind::Choice { .. } => {
+                "The protocol’s guarantees assume another setting of “{name}”."
+            }
             // The numbers that a claim lists are only those that the tests try.
             _ => return None,
         };
-        Some((Breach::Knob(knob.knob.name.to_owned(), allowed.iter().map(|it| (*it).to_owned()).collect()), text))
+        Some((
+            Breach::Knob(knob.knob.name.to_owned(), allowed.iter().map(|it| (*it).to_owned()).collect()),
+            text,
+        ))
     };
-    let faults = claim.excluded.iter().filter_map(|hazard| Some((Breach::Fault(hazard.clone()), describe(hazard)?)));
+    let faults =
+        claim.excluded.iter().filter_map(|hazard| Some((Breach::Fault(hazard.clone()), describe(hazard)?)));
     spec.info.knobs.iter().filter_map(of_knob).chain(faults).collect()
 }
 

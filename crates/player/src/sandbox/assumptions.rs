@@ -35,15 +35,19 @@ pub fn broken_assumptions(sandbox: &Sandbox, timeline: &Timeline) -> Vec<String>
 /// Returns the faults up to the cursor, each with the name of its node or operation if it has one.
 fn faults(sandbox: &Sandbox, timeline: &Timeline) -> Vec<(Hazard, String)> {
     let (scenario, world) = (timeline.scenario(), timeline.world());
-    let has_default_setup = |index: usize| sandbox.situations[index].setup().starts_with(sandbox.situations[0].setup());
-    let skipped = if sandbox.situation_of(scenario).is_some_and(has_default_setup) { sandbox.setup_length } else { 0 };
+    let has_default_setup =
+        |index: usize| sandbox.situations[index].setup().starts_with(sandbox.situations[0].setup());
+    let skipped =
+        if sandbox.situation_of(scenario).is_some_and(has_default_setup) { sandbox.setup_length } else { 0 };
     let settings = scenario.overrides.iter().filter_map(|(knob, value)| Hazard::of_network(knob, value));
     let mut faults: Vec<_> = settings.map(|hazard| (hazard, String::new())).collect();
     let mut history = FaultHistory::default();
     let past = timeline.interventions().iter().skip(skipped).take_while(|it| it.after < timeline.cursor());
     for action in past.map(|it| &it.action).filter(|action| !is_harmless(action)) {
         let name = match action {
-            Action::Crash(node) | Action::Kill(node) | Action::Restart(node, _) | Action::Corrupt(node) => world.cast().name(*node),
+            Action::Crash(node) | Action::Kill(node) | Action::Restart(node, _) | Action::Corrupt(node) => {
+                world.cast().name(*node)
+            }
             Action::Invoke(_, operation) => operation,
             _ => "",
         };

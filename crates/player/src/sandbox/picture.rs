@@ -6,6 +6,9 @@ use faultline_scene::{Node, NodeMap, Part, Scene, is_panel_figure};
 use crate::prepare::prepare_setup;
 use crate::staging::bare_scene;
 
+/// The most servers that stand in a column between two clients.
+const MAX_COLUMN: usize = 7;
+
 /// Returns a one-step playground as the sandbox shows it.
 ///
 /// Its machines get room for the tools. Its figure leaves the stage, unless it's the network or is needed to play, and
@@ -35,9 +38,9 @@ pub fn restage(mut lesson: Lesson) -> Lesson {
     // The machines that were only rows of the figure now need cards.
     let shown = Part { hidden: Some(false), ..Part::default() };
     lesson.casting.parts.extend(scene.row_heads.iter().map(|node| (node.key.clone(), shown.clone())));
-    let nodes = bare_scene(&lesson, 0, &run.timeline).nodes;
-    if !suits(&lesson.layout, &nodes) {
-        lesson.layout = template_for(&nodes);
+    let scene = bare_scene(&lesson, 0, &run.timeline);
+    if !suits(&lesson.layout, &scene.nodes) {
+        lesson.layout = template_for(&scene);
     }
     lesson
 }
@@ -63,9 +66,11 @@ fn suits(template: &Arrangement, nodes: &[Node]) -> bool {
     }
 }
 
-fn template_for(nodes: &[Node]) -> Arrangement {
+fn template_for(Scene { nodes, links, .. }: &Scene) -> Arrangement {
     let (clients, servers): (Vec<&Node>, Vec<&Node>) = nodes.iter().partition(|node| node.is_client);
     let are_peers = servers.iter().all(|node| node.group == servers[0].group);
+    let are_linked =
+        links.iter().any(|link| link.ends.iter().all(|&end| servers.iter().any(|node| node.id == end)));
     match (&clients[..], &servers[..]) {
         ([left, right], [first, second]) => {
             let [left, first, second, right] = [left, first, second, right].map(|node| &node.key);
@@ -75,7 +80,12 @@ fn template_for(nodes: &[Node]) -> Arrangement {
                 tall: vec![format!("{first} {second}"), format!("{left} {right}")],
             })
         }
-        _ if are_peers && suits(&Arrangement::Cluster, nodes) => Arrangement::Cluster,
+        ([left, right], _) if are_peers && !are_linked && servers.len() <= MAX_COLUMN => {
+            let wide =
+                servers.iter().map(|server| format!("{} {} {}", left.key, server.key, right.key)).collect();
+            Arrangement::Map(NodeMap { wide, tall: vec![] })
+        }
+        _ if are_peers && are_linked && suits(&Arrangement::Cluster, nodes) => Arrangement::Cluster,
         _ => Arrangement::Auto,
     }
 }

@@ -52,5 +52,8 @@ pub(super) fn show_clients(lesson: &mut Lesson, cast: &Cast) {
 }
 
 fn names_nodes(layout: &Arrangement) -> bool {
-    matches!(layout, Arrangement::Map(_) | Arrangement::Tiers(_) | Arrangement::Regions(_) | Arrangement::Free(_))
+    matches!(
+        layout,
+        Arrangement::Map(_) | Arrangement::Tiers(_) | Arrangement::Regions(_) | Arrangement::Free(_)
+    )
 }

@@ -46,7 +46,6 @@ pub struct DisplayState {
 impl ProtocolDisplay for BitTorrent {
     type DisplayState = DisplayState;
 
-
     const REASON: Option<Explain<Self>> = Some(reason);
 
     fn update_display(&self, display: &mut DisplayState, step: &Transition<'_, Self>) {

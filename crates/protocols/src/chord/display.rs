@@ -20,7 +20,6 @@ const MAX_MARKED_KEYS: usize = 2;
 impl ProtocolDisplay for Chord {
     type DisplayState = ();
 
-
     const REASON: Option<Explain<Self>> = Some(super::reasons::explain);
 
     fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {

@@ -289,7 +289,6 @@ impl Protocol for Peer {
 impl ProtocolDisplay for Peer {
     type DisplayState = ();
 
-
     fn summary(&self, _: &Knobs, cast: &Cast, _: &()) -> NodeSummary {
         let mood = if self.pending.is_empty() { Mood::Fine } else { Mood::Busy };
         let summary = NodeSummary::new(msg!("peer"), Body::Laptop, Hue::Blue).mood(mood);

@@ -7,8 +7,9 @@
 use faultline_model::prelude::*;
 
 use super::{
-    ANNOUNCE_LEADERSHIP, GIVE_UP, Op, ServerName, Timer, WRONG_ROLE, COMPLETE_REQUEST, Client, Ctx, FOLLOW_LEADER, IGNORE_STALE_RESPONSE, Msg, Outcome, Request, RequestId,
-    Response, Ret, Role, SEND_REQUEST, Server,
+    ANNOUNCE_LEADERSHIP, COMPLETE_REQUEST, Client, Ctx, FOLLOW_LEADER, GIVE_UP, IGNORE_STALE_RESPONSE, Msg,
+    Op, Outcome, Request, RequestId, Response, Ret, Role, SEND_REQUEST, Server, ServerName, Timer,
+    WRONG_ROLE,
 };
 
 /// A leader's notice to a client.

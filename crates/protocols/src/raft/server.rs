@@ -466,7 +466,9 @@ impl Server {
             (Timer::Heartbeat, Role::Leader) => self.send_heartbeats(cx),
             (Timer::CheckQuorum, Role::Leader) => self.check_quorum(cx),
             (Timer::Transfer, _) => self.abort_transfer(cx),
-            (Timer::Heartbeat | Timer::CheckQuorum | Timer::Retry | Timer::GiveUp(_), _) => cx.because(WRONG_ROLE),
+            (Timer::Heartbeat | Timer::CheckQuorum | Timer::Retry | Timer::GiveUp(_), _) => {
+                cx.because(WRONG_ROLE)
+            }
         }
     }
 }

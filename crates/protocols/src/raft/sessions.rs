@@ -110,7 +110,9 @@ impl Server {
             Op::Read(register) if cx.params().reads != ReadMode::Log => {
                 self.on_read(request_id, register, cx)
             }
-            Op::Read(_) | Op::Write(..) | Op::WriteAt(..) | Op::Cas(..) | Op::Append(..) => self.on_command(request_id, op, cx),
+            Op::Read(_) | Op::Write(..) | Op::WriteAt(..) | Op::Cas(..) | Op::Append(..) => {
+                self.on_command(request_id, op, cx)
+            }
             Op::Transfer(ServerName(to)) => self.start_transfer(request_id, to, cx),
             Op::Add(_) | Op::Remove(_) | Op::Learn(_) | Op::Configure(_) => {
                 self.change_membership(request_id, op, cx)

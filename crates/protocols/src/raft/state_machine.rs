@@ -22,7 +22,9 @@ impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Command::NoOp => f.write_str("no-op"),
-            Command::Execute(Op::Write(key, value) | Op::WriteAt(_, key, value), _) => write!(f, "{key}={value}"),
+            Command::Execute(Op::Write(key, value) | Op::WriteAt(_, key, value), _) => {
+                write!(f, "{key}={value}")
+            }
             Command::Execute(Op::Append(key, value), _) => write!(f, "{key}+={value}"),
             Command::Execute(Op::Read(key), _) => write!(f, "{key}?"),
             Command::Execute(Op::Cas(key, old, value), _) => write!(f, "{key}:{old}→{value}"),

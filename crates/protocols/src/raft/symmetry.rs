@@ -8,10 +8,11 @@ use faultline_model::{Renamed, Renaming, StableHasher, renamed, sort};
 
 use super::properties::{Commit, Divergence, DuplicateLeaders, ElectedLeader, MissingEntry};
 use super::{
-    AppendEntries, AppendEntriesReply, Client, Command, Confirm, Departed, Durable, Entry, Ghost, Halted,
-    FindLeader, InstallSnapshot, InstallSnapshotReply, LeaderNotice, LeadershipTransfer, Lease, Log, Membership, Msg, Op,
-    Outcome, PendingRead, Pipeline, Raft, Request, RequestId, RequestVote, RequestVoteReply, Response, Ret,
-    Role, SentAt, Server, ServerList, ServerName, Session, Snapshot, StateMachine, TimeoutNow, Timer,
+    AppendEntries, AppendEntriesReply, Client, Command, Confirm, Departed, Durable, Entry, FindLeader, Ghost,
+    Halted, InstallSnapshot, InstallSnapshotReply, LeaderNotice, LeadershipTransfer, Lease, Log, Membership,
+    Msg, Op, Outcome, PendingRead, Pipeline, Raft, Request, RequestId, RequestVote, RequestVoteReply,
+    Response, Ret, Role, SentAt, Server, ServerList, ServerName, Session, Snapshot, StateMachine, TimeoutNow,
+    Timer,
 };
 use crate::display_only::DisplayOnly;
 

@@ -36,6 +36,9 @@ const MAX_ART_PER_SCREEN: f64 = 0.82;
 /// The distance over which a message has to be seen moving, relative to the canvas's width.
 const MIN_TRAVEL_SHARE: f64 = 0.05;
 
+/// The length of a comfortable wire in the sandbox, relative to the canvas's width.
+const MIN_SANDBOX_WIRE_SHARE: f64 = 0.12;
+
 /// The ways in which a layout falls short, from worst to mildest. Flaws compare in that order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Flaws {
@@ -171,7 +174,10 @@ impl Composer<'_> {
         let max_art = self.canvas.width.min(self.canvas.height) * MAX_ART_SHARE;
         // A phone's machines leave a figure the room for what they say.
         let is_shared = self.canvas.is_phone() && self.needs.figure.is_some() && self.needs.nodes.len() > 2;
-        let max_art = if has_crowd || is_shared { self.canvas.typical_art() } else { max_art };
+        // So do the sandbox's, for whatever the run may bring.
+        let is_open_ended = self.needs.has_tools && self.needs.nodes.len() > 3;
+        let max_art =
+            if has_crowd || is_shared || is_open_ended { self.canvas.typical_art() } else { max_art };
         let mut styles = card::styles(self.canvas);
         styles.retain(|style| {
             let has_form = match style.form {
@@ -368,6 +374,7 @@ impl Composer<'_> {
                 _ if clears_discs || self.needs.card_margin > 0.0 => Bending::Never,
                 // A message that waits on a detour would seem to be going nowhere.
                 Some(_) => Bending::AroundCards,
+                None if self.needs.has_tools => Bending::AroundCards,
                 None => Bending::ForLabels,
             };
             let (wire, is_blocked) = Wire::route([from, to], label, &obstacles, self.regions.area, bending);
@@ -380,6 +387,14 @@ impl Composer<'_> {
             let is_abreast = count as f64 * wire.footprint(label_size(font, ems)) > wire.length(wire.visible);
             let travel = wire.labeled.map_or(wire.length(wire.visible) / 2.0, |range| wire.length(range));
             let flaws = &mut layout.flaws;
+            if self.needs.has_tools {
+                // A message without room for its label can be inspected, so large machines come first.
+                flaws.hidden_wires += usize::from(is_blocked && !in_cluster[0]);
+                flaws.short_wires += usize::from(
+                    wire.length(wire.visible) < self.canvas.width * MIN_SANDBOX_WIRE_SHARE && !in_cluster[0],
+                );
+                continue;
+            }
             flaws.hidden_wires += usize::from(is_blocked || label.is_some() && wire.labeled.is_none());
             if let Some(size) = label.filter(|_| wire.labeled.is_none() && !is_blocked) {
                 flaws.missing_length +=

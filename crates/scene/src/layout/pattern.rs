@@ -41,6 +41,14 @@ const TALL_RINGS: [&[(u8, u8)]; 6] = [
 /// The same for a triangle and its client.
 const TALL_TRIANGLE: &[(u8, u8)] = &[(72, 0), (100, 100), (15, 100), (0, 0)];
 
+/// The same for four to seven servers in the sandbox, which go around the client's screen at the upper left.
+const TALL_SANDBOX_CLUSTERS: [&[(u8, u8)]; 4] = [
+    &[(52, 0), (100, 25), (80, 100), (18, 100)],
+    &[(50, 0), (100, 12), (100, 80), (52, 100), (0, 100)],
+    &[(50, 0), (100, 0), (100, 50), (100, 100), (50, 100), (0, 100)],
+    &[(50, 0), (100, 0), (100, 50), (100, 100), (50, 100), (0, 100), (40, 50)],
+];
+
 impl Pattern {
     /// Returns the wide or the tall form of a template, or `None` if the cast doesn't suit it.
     pub fn of(needs: &Requirements, arrangement: &Arrangement, is_tall: bool) -> Option<Pattern> {
@@ -54,8 +62,12 @@ impl Pattern {
             (Arrangement::Map(map), _) => return mapped(needs, &map.places(is_tall)),
             (Arrangement::Free(positions), _) => return Some(free(needs, positions)),
             (Arrangement::Cluster, count) if !Arrangement::CLUSTER_SIZES.contains(&count) => return None,
-            (Arrangement::Cluster | Arrangement::Ring, 3..) => return Some(ring(servers, clients, is_tall)),
-            (Arrangement::Auto, 3..=MAX_GROUP) if are_peers => return Some(ring(servers, clients, is_tall)),
+            (Arrangement::Cluster | Arrangement::Ring, 3..) => {
+                return Some(ring(needs, servers, clients, is_tall));
+            }
+            (Arrangement::Auto, 3..=MAX_GROUP) if are_peers => {
+                return Some(ring(needs, servers, clients, is_tall));
+            }
             (Arrangement::Star, 5..) => {
                 return Some(Pattern::Ring {
                     members: servers[1..].to_vec(),
@@ -100,10 +112,11 @@ impl Pattern {
 }
 
 /// Returns a ring of servers. In the tall form, the clients join it at the upper left.
-fn ring(members: Vec<usize>, clients: Vec<usize>, is_tall: bool) -> Pattern {
+fn ring(needs: &Requirements, members: Vec<usize>, clients: Vec<usize>, is_tall: bool) -> Pattern {
     let count = members.len() + clients.len();
     let table = match TALL_RINGS.get(count - 3).filter(|_| is_tall) {
         Some(_) if (members.len(), clients.len()) == (3, 1) => TALL_TRIANGLE,
+        Some(_) if needs.has_tools && clients.len() == 1 => TALL_SANDBOX_CLUSTERS[members.len() - 4],
         Some(table) => table,
         None => return Pattern::Ring { members, hub: None, clients },
     };

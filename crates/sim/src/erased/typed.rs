@@ -6,9 +6,9 @@ use std::any::Any;
 use std::hash::Hash;
 use std::rc::Rc;
 
-use faultline_model::{Kind, 
-    self as model, Cast, Cx, History, Member, MessageLabel, Metadata, NodeEnv, NodeId, NodeSummary, OpForm,
-    OpId, OpRecord, Operation, Property, Protocol, ProtocolDisplay, ProtocolValue, Renaming, Rng,
+use faultline_model::{
+    self as model, Cast, Cx, History, Kind, Member, MessageLabel, Metadata, NodeEnv, NodeId, NodeSummary,
+    OpForm, OpId, OpRecord, Operation, Property, Protocol, ProtocolDisplay, ProtocolValue, Renaming, Rng,
     StableHasher, Time, TimerChange, Transition, Trigger,
 };
 
@@ -318,7 +318,9 @@ impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
     fn manual_forms(&self, kind: Kind) -> Vec<OpForm> {
         match kind {
             Kind::Server if P::accepts_admin_operations(&self.definition.params) => P::Op::admin_forms(),
-            Kind::Client if P::offers_directed_operations(&self.definition.params) => P::Op::forms("directed"),
+            Kind::Client if P::offers_directed_operations(&self.definition.params) => {
+                P::Op::forms("directed")
+            }
             _ => vec![],
         }
     }

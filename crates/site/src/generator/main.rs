@@ -65,10 +65,7 @@ fn run(job: &[&str]) -> Result<()> {
                 _ => pictures::of_puzzle(read_lesson(lesson)?),
             };
             // The card of a lesson that can't be played stays blank. `faultline verify` explains why.
-            host::write(
-                picture,
-                frame.map(|frame| frame.to_svg()).unwrap_or_default().as_bytes(),
-            );
+            host::write(picture, frame.map(|frame| frame.to_svg()).unwrap_or_default().as_bytes());
         }
         _ => return Err(format!("unknown job {job:?}").into()),
     }

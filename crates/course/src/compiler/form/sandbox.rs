@@ -2,7 +2,10 @@
 
 use serde::Deserialize;
 
-use super::{FigureName, HueName, KnobsForm, LabelsForm, OutcomeRuleForm, PartForm, RequestForm, SpannedMap, SpannedText};
+use super::{
+    FigureName, HueName, KnobsForm, LabelsForm, OutcomeRuleForm, PartForm, RequestForm, SpannedMap,
+    SpannedText,
+};
 use crate::Arrangement;
 
 /// A `presentation.yaml`, without the keys that lessons use.
