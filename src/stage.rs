@@ -3,15 +3,13 @@
 //! `faultline_scene` decides what is drawn and where. This module puts its frames into the document and adds
 //! interaction: focus, highlighting, gestures and menus.
 //!
-//! A lesson's player supplies the handles. The home page and the code lab have no player, so [`FreePlay`]
-//! turns the same legal moves into theirs. There and in a playground, a tap makes its target's move if it has
-//! exactly one, and otherwise opens a menu of all its faults. A right click, a long press and Shift+Enter
-//! always open the menu.
+//! A lesson's player supplies the handles. In a playground, a tap makes its target's move if it has exactly one, and
+//! otherwise opens a menu of all its faults. Under [`Tools`], the chosen tool supplies the handles for faults, and a tap
+//! inspects its target. A right click, a long press and Shift+Enter always open the menu.
 
 mod context;
 pub mod faults;
 mod focus;
-mod free_play;
 mod gestures;
 mod handles;
 mod particles;
@@ -21,7 +19,7 @@ mod reactions;
 mod renderer;
 mod ring;
 mod tips;
-mod view_tool;
+mod tools;
 mod viewport;
 
 use std::rc::Rc;
@@ -29,39 +27,22 @@ use std::rc::Rc;
 use faultline_chunk::chunk;
 use faultline_player::Touch;
 use faultline_scene::Gesture;
-use faultline_sim::Narration;
 use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
 
 use self::context::StageContext;
+pub use self::faults::Actions;
 use self::focus::event_target_of;
-pub use self::free_play::FreePlay;
 use self::particles::ParticleCanvas;
-use self::partition::PartitionTool;
 use self::picture::Picture;
-use self::view_tool::ViewTool;
-use crate::session::{
-    Target, use_controller, use_playback, use_run, use_stage_effects, use_stage_setup, use_view_mode,
-};
-use crate::stage::faults::{Menu, StageBar, Tool, tool_panel};
-use crate::ui::widgets::{LazyPane, deferred, lazy, when_fetched};
+pub use self::tools::{ClockUse, ToolButton, ToolStrip, Toolbar, Tools};
+use crate::session::{Target, use_stage_effects, use_stage_setup};
+use crate::stage::faults::Menu;
+use crate::ui::widgets::{LazyPane, deferred, when_fetched};
 use crate::ui::*;
 
 /// The longest time between the two taps of a double tap.
 const DOUBLE_TAP_MS: f64 = 400.0;
 
-chunk! { panes: fn load_bar() -> LazyPane { Rc::new(|| view! { <StageBar load_panel=load_tool/> }) } }
-chunk! {
-    panels: fn load_tool(tool: Tool, close: Callback<()>) -> LazyPane {
-        Rc::new(move || {
-            let contents = match tool {
-                Tool::Partition => Some(view! { <PartitionTool/> }),
-                Tool::View => Some(view! { <ViewTool/> }),
-                _ => None,
-            };
-            tool_panel(tool, contents, close)
-        })
-    }
-}
 chunk! {
     extras: fn load_interaction(stage: StageContext) -> LazyPane {
         Rc::new(move || {
@@ -73,21 +54,15 @@ chunk! {
 chunk! { extras: fn load_menu_opener() -> fn(StageContext, Target) { StageContext::open_menu } }
 chunk! { figures: fn load_canvas(stage: StageContext) -> LazyPane { Rc::new(move || view! { <ParticleCanvas stage/> }) } }
 
-/// The picture with its toolbar, notices and menus.
+/// The picture with its notices and menus.
 #[component]
-pub fn Stage(
-    /// Whether the workbench shows the fault toolbar.
-    #[prop(default = true)]
-    bar: bool,
-) -> impl IntoView {
+pub fn Stage() -> impl IntoView {
     let stage = StageContext::provide();
-    let (mode, setup) = (use_view_mode(), use_stage_setup());
+    let setup = use_stage_setup();
     view! {
         <section class="stage" role="region" aria-label=tr!("Stage") data-chapter=move || setup.config().chapter.to_string()>
-            <Show when=move || bar && mode.shows_details()>{lazy(tr!("The fault bar"), load_bar)}</Show>
             <Notices/>
             <Field stage/>
-            <Show when=move || mode.shows_details()><EventSentence/></Show>
             <div class="stage-chart" node_ref=setup.chart_slot()></div>
         </section>
     }
@@ -96,7 +71,7 @@ pub fn Stage(
 /// The interactive area. It handles the events of all buttons in the picture.
 #[component]
 fn Field(stage: StageContext) -> impl IntoView {
-    let (controller, effects) = (use_controller(), use_stage_effects());
+    let effects = use_stage_effects();
     let last_catch = StoredValue::new(None);
     // A lesson's first step may ask for a tap, so only the menu waits for a chunk.
     let open_menu = move |target: Target| when_fetched(load_menu_opener, move |open| open(stage, target));
@@ -110,12 +85,12 @@ fn Field(stage: StageContext) -> impl IntoView {
                 _ => last_catch.set_value(is_catch.then_some((id, now_ms))),
             }
         }
-        if !ring::pick_up(stage, &target) && !target.on_stage().is_some_and(|it| controller.tap(it)) {
+        let is_picked_up = stage.tools.is_none() && ring::pick_up(stage, &target);
+        if !is_picked_up && !target.on_stage().is_some_and(|it| stage.tap(it)) {
             open_menu(target);
         }
     };
     let on_click = move |event: MouseEvent| {
-        stage.end_hold();
         let pressed = stage.pressed.try_update_value(Option::take).flatten();
         if stage.has_dragged.try_update_value(std::mem::take) == Some(true) && event.detail() > 0 {
             return;
@@ -131,7 +106,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             handles::activate(stage, &handle);
         } else if event.target() == event.current_target() && !stage.scene.get_untracked().handles.is_empty()
         {
-            controller.send(Touch::Explain(None));
+            stage.touch(Touch::Explain(None));
         }
     };
     let on_keydown = move |event: KeyboardEvent| {
@@ -160,7 +135,6 @@ fn Field(stage: StageContext) -> impl IntoView {
         <div
             class="stage-field"
             class:drawing=move || stage.can_draw()
-            class:arranging=move || stage.can_arrange()
             class:previewing=move || stage.effects.drag().is_some()
             class:zoomed=move || stage.viewport.get().is_zoomed()
             node_ref=stage.field
@@ -176,24 +150,5 @@ fn Field(stage: StageContext) -> impl IntoView {
             </Show>
             {deferred(move || load_interaction(stage))}
         </div>
-    }
-}
-
-/// The description of the event at the cursor, and the idle time skipped after it.
-#[component]
-fn EventSentence() -> impl IntoView {
-    let (run, playback) = (use_run(), use_playback());
-    let narration = Memo::new(move |_| run.narration());
-    view! {
-        <p class="caption">
-            {move || match narration.get() {
-                Some(Narration { text, source, .. }) => view! { <span>{text}</span>" "<cite>{source}</cite> },
-                None if !run.is_loaded() => view! { <span>{tr!("Loading…")}</span> },
-                None => view! {
-                    <span>{tr!("Nothing has happened yet: press Play, or take one event forward.")}</span>
-                },
-            }}
-            {move || playback.time_skip_label().map(|text| view! { <span class="later">{text}</span> })}
-        </p>
     }
 }

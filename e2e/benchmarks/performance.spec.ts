@@ -109,7 +109,7 @@ for (const protocol of [
 ]) {
   test(`frame times in the ${protocol} sandbox`, async ({ page, player }) => {
     // Unlike `openSandbox`, this lets the sandbox start its opening scenario.
-    await page.goto(`sandbox/${protocol}/?workbench=1`);
+    await page.goto(`sandbox/${protocol}/`);
     await player.ready();
     await expect.poll(async () => (await player.view()).event).toBeGreaterThan(0);
     const before = (await player.view()).event;
@@ -275,6 +275,33 @@ test('response times in an open task, with the CPU throttled 4×', async ({ page
   for (let shown = 1; shown < goal.hints.length; shown++) await player.lessonButton('Hint').click();
   await time('the first hint', player.lessonButton('Hint'), '.hint-ring');
   await time('a later tap', player.handle('Reboot S3'), '.budget .spent');
+});
+
+for (const protocol of ['raft', 'paxos', 'two-phase-commit', 'last-writer-wins', 'lease-lock', 'gossip']) {
+  test(`frame times with the panel open in ${protocol}`, async ({ page, player }) => {
+    await page.setViewportSize({ width: 1366, height: 650 });
+    await page.goto(`sandbox/${protocol}/`);
+    await player.ready();
+    await page.waitForLoadState('networkidle');
+    await player.chooseMore('Workload', 'One request at a time');
+    for (const tab of (await player.inspector.getByRole('tab').all()).slice(0, 3)) {
+      await tab.click();
+      await player.call('play');
+      await printFrameTimes(page, `${protocol}, ${await tab.innerText()}`);
+    }
+  });
+}
+
+test('response times in the sandbox, with the CPU throttled 4×', async ({ page, player }) => {
+  await page.goto('sandbox/raft/');
+  await player.ready();
+  await page.waitForLoadState('networkidle');
+  const cdp = await page.context().newCDPSession(page);
+  await cdp.send('Emulation.setCPUThrottlingRate', { rate: 4 });
+  await time('choosing a tool', player.tool('Crash server'), '[aria-label="Crash S2"]');
+  await time('a crash', player.handle('Crash S2'), '[aria-label="Restart S2"]');
+  await time('a restart', player.handle('Restart S2'), '[aria-label="Crash S2"]');
+  await time('inspecting a server', player.node('S3'), '.target-actions');
 });
 
 for (const slug of DESIGNS) {

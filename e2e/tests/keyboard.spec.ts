@@ -5,7 +5,7 @@ import { waitForRender, expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
 
 /** Presses `key` until the focused element's ID starts with `prefix`, and returns that ID. */
-async function pressUntilId(page: Page, key: 'Tab' | 'ArrowDown', prefix: string, maxPresses = 80) {
+async function pressUntilId(page: Page, key: 'Tab' | 'ArrowDown' | 'ArrowUp', prefix: string, maxPresses = 80) {
   for (let i = 0; i < maxPresses; i++) {
     await page.keyboard.press(key);
     const id = await page.evaluate(() => document.activeElement?.id ?? '');
@@ -21,15 +21,16 @@ test('the player is fully operable by keyboard', { tag: '@core' }, async ({ page
   const pauseButton = page.getByRole('button', { name: 'Pause', exact: true });
   const playButton = page.getByRole('button', { name: 'Play', exact: true });
 
-  await pressUntilId(page, 'Tab', 'node-');
+  await pressUntilId(page, 'Tab', 'handle-');
+  await pressUntilId(page, 'ArrowUp', 'node-0');
   await expect(player.node('S1')).toBeFocused();
-  await keys.press('Enter');
+  await keys.press('Shift+Enter');
   await expect(page.getByRole('menu')).toBeVisible();
   await expect(page.getByRole('menuitem').first()).toBeFocused();
   await keys.press('Escape');
   await expect(page.getByRole('menu')).toHaveCount(0);
   await expect(player.node('S1')).toBeFocused();
-  await keys.press('Enter');
+  await keys.press('Shift+Enter');
   await expect(page.getByRole('menuitem').first()).toBeFocused();
   await keys.press('c');
   for (let i = 0; i < 8 && !(await player.menuItem('Crash').evaluate((item) => item === document.activeElement)); i++) {
@@ -71,8 +72,8 @@ test('the player is fully operable by keyboard', { tag: '@core' }, async ({ page
   await keys.press('Home');
   await keys.press('ArrowRight');
   await keys.press('f');
-  await expect(player.branches.getByRole('listitem')).toHaveCount(2);
   await keys.press('b');
+  await expect(player.branches.getByRole('listitem')).toHaveCount(2);
   await expect(player.branches.getByRole('button', { name: /^Branch 2 of 2/ })).toBeFocused();
   await keys.press('Shift+Tab');
   await expect(player.branches.getByRole('button', { name: /^Branch 1 of 2/ })).toBeFocused();
@@ -96,20 +97,14 @@ test('shortcuts are ignored while typing', async ({ page, player }) => {
     await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
     await expect(page.getByRole('heading', { name: 'Keys' })).toHaveCount(0);
   };
-  const knob = page.getByLabel('Election min', { exact: true });
-  await knob.focus();
+  await player.chooseMore('Type a command…');
+  const command = page.getByRole('combobox', { name: 'Command' });
+  await command.focus();
   await page.keyboard.press('End');
   await page.keyboard.type(' fFbBdDcC?');
   await page.keyboard.press('ArrowLeft');
   await page.keyboard.press('Home');
-  await expect(knob).toHaveValue(/ fFbBdDcC\?$/);
-  await expectUnchanged();
-
-  await page.getByRole('button', { name: 'Client request', exact: true }).click();
-  const operation = page.getByLabel('Operation', { exact: true });
-  await operation.fill('');
-  await operation.pressSequentially('write c=f ?');
-  await expect(operation).toHaveValue('write c=f ?');
+  await expect(command).toHaveValue(/ fFbBdDcC\?$/);
   await expectUnchanged();
 
   await player.speed.focus();
@@ -124,7 +119,7 @@ test('tab lists and the timeline handle their own arrow keys', async ({ page, pl
   await player.openSandbox('raft', '?at=20');
   await player.inspector.getByRole('tab', { name: 'State' }).focus();
   await page.keyboard.press('ArrowRight');
-  await expect(player.inspector.getByRole('tab', { name: 'Events' })).toBeFocused();
+  await expect(player.inspector.getByRole('tab', { name: 'Rules' })).toBeFocused();
   expect((await player.view()).event).toBe(20);
   await player.timeline.focus();
   await page.keyboard.press('ArrowLeft');
@@ -146,14 +141,14 @@ test('Escape closes a menu before it has received focus', async ({ page, player 
   await player.openSandbox('raft');
   // The first menu loads its chunk. Later menus render immediately.
   await player.node('S1').focus();
-  await page.keyboard.press('Enter');
+  await page.keyboard.press('Shift+Enter');
   await expect(page.getByRole('menu')).toBeVisible();
   await page.keyboard.press('Escape');
   await expect(page.getByRole('menu')).toBeHidden();
   // Stay within one task, so that the menu is rendered but the frame that focuses it hasn't run.
   const result = await page.evaluate(async () => {
     const press = (key: string) =>
-      document.activeElement!.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, cancelable: true }));
+      document.activeElement!.dispatchEvent(new KeyboardEvent('keydown', { key, shiftKey: key === 'Enter', bubbles: true, cancelable: true }));
     const count = () => document.querySelectorAll('[role=menu]').length;
     const settled = async (expected: number) => {
       for (let i = 0; i < 50 && count() !== expected; i++) await Promise.resolve();

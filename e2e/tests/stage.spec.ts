@@ -1,4 +1,4 @@
-// The stage: layouts, drawing partitions, zooming, large clusters and clocks.
+// The stage: layouts, drawing partitions, zooming and large clusters.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test, waitForRender } from '../pages/fixtures';
 import type { Player } from '../pages/player';
@@ -7,15 +7,6 @@ async function center(target: Locator): Promise<{ x: number; y: number }> {
   const box = await target.boundingBox();
   if (!box) throw new Error('element is not visible');
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
-}
-
-async function openTool(player: Player, name: string): Promise<Locator> {
-  const row = player.stage.getByRole('group', { name, exact: true });
-  if (!(await row.isVisible())) {
-    await player.stage.getByRole('button', { name: new RegExp(`^${name}( on)?$`) }).click();
-  }
-  await expect(row).toBeVisible();
-  return row;
 }
 
 /** Returns the cut links as sorted strings such as "S1>S4". */
@@ -59,30 +50,14 @@ async function swipe(page: Page, from: { x: number; y: number }, to: { x: number
   await send('touchEnd', []);
 }
 
-/** Closes a tool, which restores the stage to its full size. */
-async function closeTool(player: Player, name: string) {
-  await player.stage.getByRole('button', { name: `Close ${name}`, exact: true }).click();
-  await expect(player.stage.getByRole('group', { name, exact: true })).toHaveCount(0);
-}
-
-/** Switches the layout. With reduced motion, the machines are in their new places at once. */
-async function selectLayout(player: Player, name: string, reducedMotion: 'reduce' | null = 'reduce') {
-  await player.stage.page().emulateMedia({ reducedMotion });
-  const row = await openTool(player, 'View');
-  await row.getByRole('combobox', { name: 'Layout' }).selectOption(name);
-}
-
 test('drawing a line partitions the network, and Escape cancels it', async ({ page, player }) => {
   // A narrower stage would fold the chain into two rows.
   await page.setViewportSize({ width: 2200, height: 900 });
-  await player.openSandbox('raft');
-  await selectLayout(player, 'chain');
-  await openTool(player, 'Partition');
+  await player.openSandbox('raft', '?layout=chain');
   const { from, to } = await lineBetween(player, 'S2', 'S3');
 
   await drag(page, from, to, false);
-  await expect(player.stage.locator('.sketch')).toBeVisible();
-  await expect(player.stage.locator('.sketch text')).toHaveText(/S1 S2.* \| S3 S4 S5/);
+  await expect(player.stage.locator('.sketch')).toBeAttached();
   await page.keyboard.press('Escape');
   await expect(player.stage.locator('.sketch')).toHaveCount(0);
   await page.mouse.up();
@@ -92,23 +67,18 @@ test('drawing a line partitions the network, and Escape cancels it', async ({ pa
   // C1 is at the left end of the chain, so it joins the left group.
   await expect.poll(() => cuts(player)).toEqual(between(['S1', 'S2', 'C1'], ['S3', 'S4', 'S5']));
 
-  // A second line splits the group that it crosses and keeps the first partition.
+  // A second line replaces the first.
   const second = await lineBetween(player, 'S3', 'S4');
   await drag(page, second.from, second.to);
-  const expected = [
-    ...between(['S1', 'S2', 'C1'], ['S3', 'S4', 'S5']),
-    ...between(['S3'], ['S4', 'S5']),
-  ].sort();
-  await expect.poll(() => cuts(player)).toEqual(expected);
+  await expect.poll(() => cuts(player)).toEqual(between(['S1', 'S2', 'S3', 'C1'], ['S4', 'S5']));
   await expect(player.stage.locator('.crack, .wire.cut').first()).toBeAttached();
 
-  await (await openTool(player, 'Partition')).getByRole('button', { name: 'Heal all' }).click();
+  await player.handle('Heal').click();
   await expect.poll(() => cuts(player)).toEqual([]);
 });
 
 test('a partition can be drawn by touch', { tag: '@phone' }, async ({ page, player }) => {
   await player.openSandbox('raft');
-  await openTool(player, 'Partition');
   await waitForRender(page);
   const ids = (await player.view()).nodes.map((node) => node.id);
   const xs = await Promise.all(ids.map(async (id) => (await center(player.node(id))).x));
@@ -149,42 +119,30 @@ test('pinching zooms the stage and dragging pans it', { tag: '@phone' }, async (
   await expect(page.getByRole('menu')).toHaveCount(0);
 });
 
-test('partition groups can be assigned with number keys', async ({ page, player }) => {
+test('the sides of a partition can be picked by keyboard', async ({ player }) => {
   await player.openSandbox('raft');
-  const row = await openTool(player, 'Partition');
-  for (const [node, group] of [['S1', '1'], ['S2', '2'], ['S3', '2'], ['S4', '3'], ['S5', '3']]) {
-    const chooser = row.getByRole('combobox', { name: `Group of ${node}` });
-    await chooser.focus();
-    await page.keyboard.press(group);
-    await expect(chooser).toHaveValue(group);
-  }
-  await row.getByRole('button', { name: 'Partition', exact: true }).press('Enter');
-  const expected = [
-    ...between(['S1'], ['S2', 'S3']),
-    ...between(['S1'], ['S4', 'S5']),
-    ...between(['S2', 'S3'], ['S4', 'S5']),
-  ].sort();
-  await expect.poll(() => cuts(player)).toEqual(expected);
+  await player.tool('Partition').press('Enter');
+  for (const node of ['S1', 'S2']) await player.node(node).press('Enter');
+  await expect.poll(() => cuts(player)).toEqual(between(['S1', 'S2'], ['S3', 'S4', 'S5']));
 });
 
-test('machines glide to their places in a new layout', async ({ player }) => {
+test('machines glide to their places in a new layout', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=30');
   const places = await player.node('S1').evaluateHandle((node) => {
     const [sprite, seen] = [node.parentElement!, new Set<string | null>()];
     new MutationObserver(() => seen.add(sprite.getAttribute('transform'))).observe(sprite, { attributes: true });
     return seen;
   });
-  await selectLayout(player, 'chain', null);
+  await page.setViewportSize({ width: 1200, height: 700 });
   // A frame counts for at most 50 ms, so a slow machine shows as many places.
   await expect.poll(() => places.evaluate((seen) => seen.size)).toBeGreaterThan(5);
 });
 
 // The scene's own tests cover every layout. This checks that the browser draws one where they expect it.
 test('a layout keeps all nodes on the stage without overlap', { tag: '@everywhere' }, async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=30');
-  if ((page.viewportSize()?.width ?? 0) < 700) await player.showPane('Stage');
-  for (const name of ['regions', 'free']) {
-    await selectLayout(player, name);
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  for (const name of ['regions', 'grid']) {
+    await player.openSandbox('raft', `?at=30&layout=${name}`);
     const field = await player.stage.locator('.stage-field').boundingBox();
     if (!field) throw new Error('stage is not visible');
     const positions: { x: number; y: number }[] = [];
@@ -200,50 +158,14 @@ test('a layout keeps all nodes on the stage without overlap', { tag: '@everywher
   }
 });
 
-test('the free layout can be arranged by keyboard and survives a reload', async ({ page, player }) => {
-  await player.openSandbox('raft', '?at=5');
-  await selectLayout(player, 'free');
-  const row = await openTool(player, 'View');
-  await expect(row.getByRole('switch', { name: /^Arrange/ })).toBeChecked();
-  await closeTool(player, 'View');
-  const before = await center(player.node('S2'));
-  const event = (await player.view()).event;
-  await player.node('S2').focus();
-  for (let i = 0; i < 3; i++) await page.keyboard.press('Shift+ArrowLeft');
-  await page.keyboard.press('ArrowDown');
-  await expect(player.liveRegion).toHaveText(/^S2 at \d+% across, \d+% down$/);
-  const after = await center(player.node('S2'));
-  expect(after.x).toBeLessThan(before.x - 60);
-  expect(after.y).toBeGreaterThan(before.y + 2);
-  expect((await player.view()).event, 'arrow keys did not move the cursor').toBe(event);
-
-  await page.reload();
-  await player.ready();
-  const restored = await center(player.node('S2'));
-  expect(Math.hypot(restored.x - after.x, restored.y - after.y)).toBeLessThan(3);
-
-  // Nodes can also be dragged, which doesn't open their menu.
-  await (await openTool(player, 'View')).getByRole('switch', { name: /^Arrange/ }).check();
-  const from = await center(player.node('S1'));
-  await drag(page, from, { x: from.x + 120, y: from.y + 60 });
-  const dragged = await center(player.node('S1'));
-  expect(Math.hypot(dragged.x - from.x - 120, dragged.y - from.y - 60)).toBeLessThan(8);
-  await expect(page.getByRole('menu')).toHaveCount(0);
-});
-
-test('the layout URL parameter selects a layout', async ({ player }) => {
-  await player.openSandbox('raft', '?layout=grid');
-  const row = await openTool(player, 'View');
-  await expect(row.getByRole('combobox', { name: 'Layout' })).toHaveValue('grid');
+test('an unknown layout in the URL gets a notice', async ({ player }) => {
   await player.openSandbox('raft', '?layout=circle');
   await expect(player.notice('Ignored layout=circle in the URL: expected pair, ring')).toBeVisible();
 });
 
 test('handles 200 nodes and over 1,000 messages', async ({ page, player }) => {
   await player.openSandbox('last-writer-wins');
-  const servers = page.getByLabel('Servers', { exact: true });
-  await servers.fill('100');
-  await servers.press('Enter');
+  await player.call('load', { protocol: 'last-writer-wins', nodes: 100 });
   await expect.poll(async () => (await player.view()).nodes.length).toBe(200);
 
   // Every node is still a button, and arrow keys move between them.
@@ -253,7 +175,7 @@ test('handles 200 nodes and over 1,000 messages', async ({ page, player }) => {
   await player.stage.locator('#node-0').focus();
   await page.keyboard.press('ArrowRight');
   await expect(player.stage.locator('#node-1')).toBeFocused();
-  await page.keyboard.press('Enter');
+  await page.keyboard.press('Shift+Enter');
   await expect(page.getByRole('menu')).toBeVisible();
   await page.keyboard.press('Escape');
   await expect(player.stage.locator('#node-1')).toBeFocused();
@@ -276,30 +198,14 @@ test('handles 200 nodes and over 1,000 messages', async ({ page, player }) => {
   expect(painted).toBe(true);
 });
 
-test('the stage shows local clock readings', async ({ player }) => {
-  await player.openSandbox('raft', '?at=20');
-  await player.act({ script: 'skew S2 +5s' });
-  const row = await openTool(player, 'View');
-  await row.getByRole('switch', { name: 'Clocks' }).check();
-  const readings = player.stage.locator('.gauge text');
-  await expect(readings).toHaveCount(6);
-  const [s1, s2] = (await readings.allTextContents()).map(parseFloat);
-  expect(s1).toBeCloseTo((await player.view()).time / 1e6, 2);
-  expect(s2 - s1).toBeCloseTo(5, 2);
-});
-
 test('the stage can be zoomed and reset to fit', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=20');
   const distance = async () => {
     const [a, b] = [await center(player.node('S1')), await center(player.node('S4'))];
     return Math.hypot(a.x - b.x, a.y - b.y);
   };
-  const row = await openTool(player, 'View');
+  await page.emulateMedia({ reducedMotion: 'reduce' });
   const initialDistance = await distance();
-  await row.getByRole('button', { name: 'Larger' }).click();
-  expect(await distance()).toBeGreaterThan(initialDistance * 1.2);
-  await row.getByRole('button', { name: 'Fit' }).click();
-  expect(Math.abs((await distance()) - initialDistance)).toBeLessThan(2);
   await player.node('S1').focus();
   await page.keyboard.press('+');
   expect(await distance()).toBeGreaterThan(initialDistance * 1.1);
@@ -375,7 +281,7 @@ test('a message keeps its element in flight, and its receiver takes over the foc
   await expect(player.node(last.to)).toBeFocused();
 });
 
-test('the workbench names messages by kind, even in a lesson that labels them', async ({ player }) => {
+test('Details names messages by kind, even in a lesson that labels them', async ({ player }) => {
   await player.openWorkbench('paxos');
   const { flights } = await player.stepUntil((view) => view.flights.length > 0);
   for (const { kind, from, to } of flights) await expect(player.message(kind, from, to)).not.toHaveCount(0);

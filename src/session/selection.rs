@@ -32,6 +32,16 @@ impl Target {
     }
 }
 
+impl From<faultline_scene::Target> for Target {
+    fn from(target: faultline_scene::Target) -> Target {
+        match target {
+            faultline_scene::Target::Node(node) => Target::Node(node),
+            faultline_scene::Target::Message(id) => Target::Msg(id),
+            faultline_scene::Target::Link(from, to) => Target::Link(from, to),
+        }
+    }
+}
+
 /// The nodes, events and messages that are involved in a violation.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Highlights {

@@ -6,17 +6,16 @@ use std::rc::Rc;
 use faultline_model::NodeId;
 use faultline_player::Touch;
 use faultline_scene::{
-    Arrangement, Canvas, Casting, Clocks, Density, Gesture, Layout, Message, Planner, Point, Rect,
-    Requirements, Scene, Tone, describe,
+    Canvas, Casting, Gesture, Layout, Message, Overlay, Planner, Point, Rect, Requirements, Scene, Tone,
+    describe,
 };
 use faultline_sim::{LinkView, Loss};
 use leptos::html::Div;
 
 use super::renderer::{Renderer, set};
-use super::view_tool::saved_arrangement;
 use super::viewport::Viewport;
 use crate::session::{
-    Controller, CurrentRun, LostMessage, Playback, Restrictions, RunEditor, Selection, Snapshot,
+    Controller, CurrentRun, Feature, LostMessage, Playback, Restrictions, RunEditor, Selection, Snapshot,
     StageEffects, StageSetup, Target, ViewMode, use_controller, use_current_lesson, use_editor, use_playback,
     use_restrictions, use_run, use_selection, use_stage_effects, use_stage_setup, use_view_mode,
 };
@@ -25,10 +24,17 @@ use crate::ui::*;
 
 /// The smallest size that a scene is laid out for, in pixels. A smaller stage scales it down.
 const MIN_SIZE: (f64, f64) = (280.0, 200.0);
-/// The furthest that the picture is scaled down to make room for a tool's panel. Beyond that, it's laid out again.
-const MIN_SCALE: f64 = 0.55;
 /// The number of events for which a lesson keeps a lost message on the stage.
 const LOSS_EVENTS: u32 = 4;
+
+/// The stage's calls to the sandbox's tools, which keep their code out of a lesson's download.
+#[derive(Clone, Copy)]
+pub struct ToolHooks {
+    /// Gives an overlay the chosen tool's handles.
+    pub draw: Callback<Overlay, Overlay>,
+    /// Responds to a touch, or returns `false`.
+    pub touch: Callback<Touch, bool>,
+}
 
 handle! {
     /// A copyable handle to the stage's state.
@@ -46,13 +52,12 @@ pub struct StageSignals {
     pub setup: StageSetup,
     pub effects: StageEffects,
     pub restrictions: Restrictions,
+    pub tools: Option<ToolHooks>,
     /// The element that contains the picture and receives pointer events.
     pub field: NodeRef<Div>,
     pub viewport: RwSignal<Viewport>,
     /// The size of the whole picture, including the parts that are out of view when zoomed in.
     pub canvas: Memo<Canvas>,
-    /// The learner's arrangement in the workbench, or else the page's.
-    pub arrangement: Memo<Arrangement>,
     pub scene: Memo<Rc<Scene>>,
     pub layout: Memo<Rc<Layout>>,
     /// Notifies its subscribers on every animation frame in which something moved.
@@ -64,16 +69,8 @@ pub struct StageSignals {
     pub pressed: StoredValue<Option<Target>>,
     /// Whether the last press became a drag, so that the click that follows it means nothing.
     pub has_dragged: StoredValue<bool>,
-    /// Whether playback is paused only because a message is being pressed.
-    pub is_holding: StoredValue<bool>,
     /// The partition line being drawn, in picture coordinates.
     pub sketch: RwSignal<Vec<Point>>,
-    pub partition_tool_open: RwSignal<bool>,
-    pub show_clocks: RwSignal<bool>,
-    /// Whether the workbench draws the page's figure, if it has one.
-    pub show_figure: RwSignal<bool>,
-    /// Whether the learner has enabled moving nodes in the free arrangement.
-    pub arranging: RwSignal<bool>,
 }
 
 /// Returns the enclosing stage. Panics outside of one.
@@ -87,26 +84,28 @@ impl StageContext {
         let (run, mode) = (use_run(), use_view_mode());
         let (setup, effects) = (use_stage_setup(), use_stage_effects());
         let field = NodeRef::new();
-        if untrack(|| mode.arrangement().is_none()) {
-            mode.set_arrangement(saved_arrangement());
-        }
         let stretch = RwSignal::new(Stretch::default());
         let viewport = track_viewport(field, stretch);
         let canvas = Memo::new(move |_| {
             let Viewport { width, height, zoom, .. } = viewport.get();
-            let density = if mode.shows_details() { Density::Workbench } else { Density::Lesson };
             let Stretch { spare, taken } = stretch.get();
-            Canvas { width: width * zoom, height: (height - taken) * zoom, spare_height: spare, density }
+            Canvas { width: width * zoom, height: (height - taken) * zoom, spare_height: spare }
         });
         let arrangement = Memo::new(move |_| {
             let chosen = mode.arrangement().filter(|_| mode.shows_details());
             chosen.unwrap_or_else(|| setup.staging().arrangement.clone())
         });
-        let (show_clocks, show_figure) = (RwSignal::new(false), RwSignal::new(true));
-        let casting = Memo::new(move |_| casting(mode, setup, show_clocks.get(), show_figure.get()));
+        let casting = Memo::new(move |_| setup.staging().casting.clone());
         let selection = use_selection();
+        let tools = use_context::<ToolHooks>();
         let scene = Memo::new_owning(move |_| {
-            (Rc::new(scene(run, mode, setup, effects, selection, &casting.read())), true)
+            let overlay = Overlay { drag: effects.drag(), ..setup.staging().overlay.clone() };
+            let overlay = if let Some(tools) = tools { tools.draw.run(overlay) } else { overlay };
+            let mut scene = scene(run, setup, overlay, &casting.read());
+            if mode.shows_details() {
+                mark_violators(&mut scene, selection);
+            }
+            (Rc::new(scene), true)
         });
         let requirements = track_requirements(casting, scene);
         let planner = RefCell::new(Planner::default());
@@ -131,10 +130,10 @@ impl StageContext {
             setup,
             effects,
             restrictions: use_restrictions(),
+            tools,
             field,
             viewport,
             canvas,
-            arrangement,
             scene,
             layout,
             renderer,
@@ -144,12 +143,7 @@ impl StageContext {
             menu: RwSignal::new(None),
             pressed: StoredValue::new(None),
             has_dragged: StoredValue::new(false),
-            is_holding: StoredValue::new(false),
             sketch: RwSignal::new(vec![]),
-            partition_tool_open: RwSignal::new(false),
-            show_clocks,
-            show_figure,
-            arranging: RwSignal::new(false),
         });
         provide_context(stage);
         stage
@@ -161,46 +155,48 @@ impl StageContext {
         self.layout.get_untracked().card(node).or_else(place)
     }
 
-    /// Returns `true` if dragging a node moves it. Reactive.
-    pub fn can_arrange(self) -> bool {
-        self.arranging.get()
-            && self.arrangement.with(|arrangement| matches!(arrangement, Arrangement::Free(_)))
+    /// Passes on a touch to the tools, or else to the page.
+    pub fn touch(self, touch: Touch) {
+        if !self.tools.is_some_and(|tools| tools.touch.run(touch.clone())) {
+            self.controller.send(touch);
+        }
+    }
+
+    /// Passes on a tap. Returns `false` if the target's menu should open instead.
+    pub fn tap(self, target: faultline_scene::Target) -> bool {
+        match self.tools {
+            Some(tools) => tools.touch.run(Touch::Tap(target)),
+            None => self.controller.tap(target),
+        }
     }
 
     /// Returns `true` if dragging across the stage draws a partition. Reactive.
     pub fn can_draw(self) -> bool {
-        let has_handle =
-            || self.scene.with(|scene| scene.handles.iter().any(|it| it.gesture == Gesture::Partition));
-        has_handle() || self.partition_tool_open.get()
+        self.scene.with(|scene| scene.handles.iter().any(|it| it.gesture == Gesture::Partition))
     }
 
     /// Returns `true` if every node, message and link has a menu of all its faults.
     pub fn has_menus(self) -> bool {
-        untrack(|| self.mode.shows_details() || self.setup.config().has_menus)
-    }
-
-    /// Resumes playback if it was paused because a message was pressed.
-    pub fn end_hold(self) {
-        if self.is_holding.try_update_value(std::mem::take) == Some(true) {
-            self.playback.play();
-        }
+        let is_sandbox = self.tools.is_some() && !self.restrictions.disables(Feature::Faults);
+        is_sandbox || untrack(|| self.setup.config().has_menus)
     }
 
     /// Returns the different messages that lie in one stack with `target`, if there are any.
     pub fn stack_of(self, target: &Target) -> Option<Vec<Message>> {
-        let Target::Msg(id) = *target else { return None };
+        // The list is of moves, and under the tools a tap makes none.
+        let (Target::Msg(id), None) = (target.clone(), self.tools) else { return None };
         let scene = self.scene.get_untracked();
         let stack = self.renderer.with_untracked(|renderer| renderer.frame()?.stack_of(&scene, id))?;
         Some(stack.into_iter().cloned().collect())
     }
 
-    /// Selects `target` and opens its menu. In a lesson, opens none that would be empty or of no use yet.
+    /// Selects `target` and opens its menu. Opens none that would be empty or of no use yet.
     pub fn open_menu(self, target: Target) {
-        if !self.mode.shows_details() && !has_actions(self, &target) {
-            self.controller.send(Touch::Explain(target.on_stage()));
+        if !has_actions(self, &target) {
+            self.touch(Touch::Explain(target.on_stage()));
             return;
         }
-        if !self.mode.shows_details() && self.editor.check_unlocked().is_err() {
+        if self.editor.check_unlocked().is_err() {
             return;
         }
         let Some((center, radius)) = self.renderer.with(|renderer| renderer.locate(&target)) else { return };
@@ -246,9 +242,9 @@ impl Stretch {
 /// Creates a viewport that follows the size of `field`, and keeps `stretch` in step with it.
 fn track_viewport(field: NodeRef<Div>, stretch: RwSignal<Stretch>) -> RwSignal<Viewport> {
     let (size, viewport) = (use_element_size(field), RwSignal::new(Viewport::new(MIN_SIZE.0, MIN_SIZE.1)));
-    let (setup, mode, lesson) = (use_stage_setup(), use_view_mode(), use_current_lesson());
+    let (setup, lesson) = (use_stage_setup(), use_current_lesson());
     let rigid_parts = Memo::new(move |_| {
-        let (is_lesson, staging) = (lesson.status().is_some() && !mode.shows_details(), setup.staging());
+        let (is_lesson, staging) = (lesson.status().is_some(), setup.staging());
         (is_lesson && staging.casting.has_screens(), staging.casting.figure.filter(|_| is_lesson))
     });
     effect(move |_| {
@@ -258,14 +254,10 @@ fn track_viewport(field: NodeRef<Div>, stretch: RwSignal<Stretch>) -> RwSignal<V
         // Measure directly, because the first resize event arrives only after the first render.
         let field = field.get()?;
         let (width, height) = (f64::from(field.client_width()), f64::from(field.client_height()));
-        let fits_scaled =
-            viewport.with_untracked(|old| old.width == width && height >= old.height * MIN_SCALE);
-        let is_squeezed = fits_scaled && field.matches(".bar:has([aria-expanded=true]) ~ *") == Ok(true);
-        if width > 0.0 && !is_squeezed {
+        if width > 0.0 {
             let room = Stretch::of(&field).unwrap_or_default();
             let (width, height) = (width.max(MIN_SIZE.0), height.max(MIN_SIZE.1));
-            let canvas =
-                Canvas { width, height, spare_height: room.spare - room.taken, density: Density::Lesson };
+            let canvas = Canvas { width, height, spare_height: room.spare - room.taken };
             let Canvas { width, height, .. } = canvas.enlarged_for(has_screens, figure);
             stretch.set(room);
             viewport.update(|viewport| viewport.resize(width, height));
@@ -275,79 +267,41 @@ fn track_viewport(field: NodeRef<Div>, stretch: RwSignal<Stretch>) -> RwSignal<V
     viewport
 }
 
-/// Returns the page's casting. The workbench keeps its drawings, colors and names, but hides nothing.
-fn casting(mode: ViewMode, setup: StageSetup, show_clocks: bool, show_figure: bool) -> Casting {
-    let mut casting = setup.staging().casting.clone();
-    if mode.shows_details() {
-        for (_, part) in &mut casting.parts {
-            (part.shows, part.hidden) = (None, None);
-            part.remove_screen();
-        }
-        casting.dots = false;
-        casting.figure = casting.figure.filter(|_| show_figure);
-        casting.clocks = if show_clocks { Clocks::Seconds } else { Clocks::Offset };
-    }
-    casting
-}
-
-/// Describes the world at the cursor, adding lost messages and, in the workbench, violated properties.
-fn scene(
-    run: CurrentRun,
-    mode: ViewMode,
-    setup: StageSetup,
-    effects: StageEffects,
-    selection: Selection,
-    casting: &Casting,
-) -> Scene {
-    let (snapshot, is_lesson) = (run.snapshot(), !mode.shows_details());
-    let mut overlay = setup.staging().overlay.clone();
-    let config = setup.config();
-    overlay.drag = effects.drag();
-    // The workbench has menus instead.
-    overlay.handles.retain(|_| is_lesson);
-    for lost in snapshot.lost_messages.iter().filter(|lost| is_recent(lost, &snapshot, is_lesson)) {
+/// Describes the world at the cursor, adding the messages that have just been lost.
+fn scene(run: CurrentRun, setup: StageSetup, mut overlay: Overlay, casting: &Casting) -> Scene {
+    let (snapshot, config) = (run.snapshot(), setup.config());
+    for lost in snapshot.lost_messages.iter().filter(|lost| is_recent(lost, &snapshot)) {
         // The page may already mark this loss itself.
         if overlay.lost.iter().any(|(message, ..)| message.msg_id == lost.message.msg_id) {
             continue;
         }
-        let message = if is_lesson {
-            // A loss during a step's setup isn't part of what the learner watches.
-            config.labels.label_lost(&lost.message).filter(|_| lost.event > run.start_cursor())
-        } else {
-            Some(lost.message.clone())
-        };
+        // A loss during a step's setup isn't part of what the learner watches.
+        let message = config.labels.label_lost(&lost.message).filter(|_| lost.event > run.start_cursor());
         overlay.lost.extend(message.map(|message| (message, lost.progress, lost.loss)));
     }
     let mut scene = run
         .with_timeline(|timeline| describe(&snapshot.view, Some(timeline.world()), casting, &overlay))
         .unwrap_or_else(|| describe(&snapshot.view, None, casting, &overlay));
     scene.has_menus = config.has_menus;
-    for node in
-        scene.nodes.iter_mut().filter(|node| !is_lesson && selection.evidence().nodes.contains(&node.id))
-    {
-        node.outline = Tone::Bad;
-        node.description = tr!("{name}, in a violation", name = node.description);
-    }
-    if !is_lesson && !casting.parts.is_empty() {
-        // The workbench names messages by kind, like its other panes. It hides none, so the lists line up.
-        let messages = scene.messages.iter_mut().zip(snapshot.view.in_flight.iter());
-        for (message, view) in messages.filter(|(message, _)| !message.description.is_empty()) {
-            let (kind, from, to) = (&view.kind, &view.from.name, &view.to.name);
-            let route = tr!("{message} from {from} to {to}", message = kind, from = from, to = to);
-            message.description = format!("{route}: {}", message.label);
-        }
-    }
     scene
 }
 
-/// Returns `true` if a lost message should still be marked. Lessons count events, because they skip idle time.
-fn is_recent(lost: &LostMessage, snapshot: &Snapshot, is_lesson: bool) -> bool {
+/// Outlines the nodes that are involved in a violated property.
+fn mark_violators(scene: &mut Scene, selection: Selection) {
+    let evidence = selection.evidence();
+    for node in scene.nodes.iter_mut().filter(|node| evidence.nodes.contains(&node.id)) {
+        node.outline = Tone::Bad;
+        node.description = tr!("{name}, in a violation", name = node.description);
+    }
+}
+
+/// Returns `true` if a lost message should still be marked. Its age is in events, because playback skips idle time.
+fn is_recent(lost: &LostMessage, snapshot: &Snapshot) -> bool {
     let age = snapshot.cursor.saturating_sub(lost.event);
     let is_cut = |link: &LinkView| {
         link.cut && (link.from.node, link.to.node) == (lost.message.from.node, lost.message.to.node)
     };
     match lost.loss {
-        _ if !is_lesson => age == 0 || (snapshot.view.time.since(lost.at).0 as f64) < lost.fade_scale(),
         // The crashed receiver is explanation enough.
         Loss::Down => age == 0,
         // On a link that has healed, the mark would suggest a new loss.
@@ -359,13 +313,13 @@ fn is_recent(lost: &LostMessage, snapshot: &Snapshot, is_lesson: bool) -> bool {
 /// Returns the room needed by all scenes so far. The memo notifies only when that room grows or is reset, which
 /// happens when the scenario, the casting or the lesson's own requirements change.
 fn track_requirements(casting: Memo<Casting>, scene: Memo<Rc<Scene>>) -> Memo<Rc<RefCell<Requirements>>> {
-    let (run, mode, setup) = (use_run(), use_view_mode(), use_stage_setup());
+    let (run, setup) = (use_run(), use_stage_setup());
     let scenario = Memo::new(move |_| run.scenario());
-    let rehearsed = Memo::new(move |_| (!mode.shows_details()).then(|| setup.staging().requirements.clone()));
+    let rehearsed = Memo::new(move |_| setup.staging().requirements.clone());
     let initial = Memo::new_owning(move |_| {
         scenario.track();
         casting.track();
-        (Rc::new(RefCell::new(rehearsed.get().unwrap_or_else(Requirements::for_workbench))), true)
+        (Rc::new(RefCell::new(rehearsed.get())), true)
     });
     Memo::new_owning(move |old: Option<Rc<RefCell<Requirements>>>| {
         let requirements = initial.get();

@@ -1,26 +1,19 @@
-//! Fault injection controls: context menus for nodes, messages and links, and the stage toolbar.
+//! The menus of everything that can be done to a node, a message or a link.
 //!
 //! The available actions depend on the world's state and the lesson's fault palette. Actions that don't
 //! currently apply are omitted rather than disabled.
 
-mod bar;
-mod density;
 mod entries;
-mod fields;
-mod form;
-mod form_view;
 mod menu;
-mod tools;
-mod workload;
+mod request;
 
 use faultline_model::{MsgId, NodeId};
 
 use crate::session::Target;
 
-pub use bar::StageBar;
 pub use entries::shortcut_action;
-pub use menu::{Menu, has_actions, keep_focus_on_stage};
-pub use tools::{Tool, tool_panel};
+pub use menu::{Actions, Menu, MoreMenu, example_commands, has_actions, keep_focus_on_stage, pause_while};
+pub use request::{RequestForm, choice};
 
 /// The target and position of an open menu.
 #[derive(Clone, Debug, PartialEq)]

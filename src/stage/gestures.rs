@@ -1,4 +1,4 @@
-//! Pointer gestures and their keyboard equivalents: catching a message, drawing a partition, dragging a node,
+//! Pointer gestures and their keyboard equivalents: catching a message, drawing a partition, dragging a knob,
 //! opening a menu, panning and zooming.
 
 use std::time::Duration;
@@ -13,7 +13,6 @@ use wasm_bindgen::JsCast;
 use super::context::StageContext;
 use super::focus::{event_target_of, navigate};
 use super::partition::{extend, partition_along};
-use super::view_tool::move_node;
 use super::viewport::Viewport;
 use super::{handles, ring};
 use crate::session::Target;
@@ -31,16 +30,12 @@ const TOUCH_REACH_PX: f64 = 44.0;
 const MOUSE_REACH_PX: f64 = 20.0;
 /// The distance within which a tap cuts a wire.
 const WIRE_REACH_PX: f64 = 22.0;
-/// The longest expected delay between releasing a pointer and the resulting click.
-const CLICK_TIMEOUT: Duration = Duration::from_millis(400);
 /// The time after which a finger that rests on a target opens its menu.
 const LONG_PRESS: Duration = Duration::from_millis(500);
 /// The wheel movement that zooms by a factor of e.
 const WHEEL_ZOOM_PX: f64 = 240.0;
 /// The zoom factor of one key press.
 const KEY_ZOOM: f64 = 1.4;
-/// The distance that an arrow key moves a node, as a fraction of the picture. Shift multiplies it by 5.
-const NUDGE: f64 = 0.01;
 
 /// The gesture in progress.
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -50,8 +45,6 @@ enum Gesture {
     /// A press at this point that may still become a tap.
     Press(Point),
     Draw,
-    /// Dragging a node, whose center is at this offset from the pointer.
-    Drag(NodeId, Point),
     /// Moving a member along the ring.
     Place(NodeId),
     /// Dragging a knob.
@@ -91,7 +84,6 @@ pub fn listen(stage: StageContext) {
         if is_free
             && (handles::handle_key(stage, &event)
                 || ring::handle_key(stage, &event)
-                || nudge(stage, &event)
                 || navigate(stage, &event)
                 || zoom(stage, &event))
         {
@@ -181,7 +173,6 @@ impl Gestures {
         self.gesture.set_value(Gesture::None);
         self.stage.has_dragged.set_value(true);
         self.stage.pressed.set_value(None);
-        self.stage.end_hold();
         self.stage.open_menu(target);
         true
     }
@@ -210,11 +201,13 @@ impl Gestures {
             return self.start(Gesture::Turn(knob.gesture), event);
         }
         let target = self.aim(event);
-        // At the workbench's speeds, a message could be delivered before the pointer is released.
-        if matches!(target, Some(Target::Msg(_))) && stage.playback.is_playing() && stage.mode.shows_details()
+        // A moving message takes its ✕ along, which could be gone before the pointer is released.
+        if let Some(handle) = handles::handle_of(stage, event).filter(|_| stage.tools.is_some())
+            && matches!(handle.gesture, scene::Gesture::Drop(_))
+            && target.is_none()
         {
-            stage.is_holding.set_value(true);
-            stage.playback.pause();
+            handles::activate(stage, &handle);
+            return self.start(Gesture::None, event);
         }
         stage.pressed.set_value(target);
         self.gesture.set_value(Gesture::Press(position));
@@ -249,11 +242,8 @@ impl Gestures {
             ring::move_to(stage, node, from);
             self.start(Gesture::Place(node), event);
         } else if let Some(Target::Node(node)) = stage.pressed.get_value()
-            && let Some(center) = stage.card(node).map(Rect::center).filter(|_| stage.can_arrange())
-        {
-            self.start(Gesture::Drag(node, Point { x: center.x - from.x, y: center.y - from.y }), event);
-        } else if let Some(Target::Node(node)) = stage.pressed.get_value()
-            && let Some(clock) = handles::find(stage, scene::Gesture::Skew(node))
+            && let Some(clock) =
+                handles::find(stage, scene::Gesture::Skew(node)).filter(|_| stage.tools.is_none())
         {
             // People drag a clock by any part of its hand.
             self.start(Gesture::Turn(clock.gesture), event);
@@ -261,7 +251,10 @@ impl Gestures {
             && handles::find(stage, scene::Gesture::Deliver(id)).is_some()
         {
             self.start(Gesture::Flick(id, from), event);
-        } else if stage.can_draw() && (!is_on_machine || is_from_client || stage.partition_tool_open.get()) {
+        } else if viewport.is_zoomed() && stage.tools.is_some() {
+            self.start(Gesture::Pan, event);
+        } else if stage.can_draw() && (!is_on_machine || is_from_client || stage.tools.is_some() && !is_slip)
+        {
             stage.sketch.set(vec![from]);
             self.start(Gesture::Draw, event);
         } else if viewport.is_zoomed() {
@@ -295,9 +288,6 @@ impl Gestures {
             Gesture::None | Gesture::Press(_) | Gesture::Flick(..) => {}
             Gesture::Turn(gesture) => handles::drag_to(stage, gesture, point),
             Gesture::Draw => stage.sketch.maybe_update(|line| extend(line, point)),
-            Gesture::Drag(node, offset) => {
-                move_node(stage, node, Point { x: point.x + offset.x, y: point.y + offset.y });
-            }
             Gesture::Place(node) => ring::move_to(stage, node, point),
             Gesture::Pan => {
                 stage.viewport.update(|viewport| viewport.pan_by(last.x - position.x, last.y - position.y))
@@ -322,17 +312,13 @@ impl Gestures {
         }
         self.pointers.set_value(vec![]);
         let gesture = self.gesture.try_update_value(std::mem::take);
-        if is_complete && matches!(gesture, Some(Gesture::Press(_))) {
-            // The click resumes playback, but a long press doesn't produce one.
-            set_timeout(move || stage.end_hold(), CLICK_TIMEOUT);
-        } else {
+        if !is_complete || !matches!(gesture, Some(Gesture::Press(_))) {
             stage.pressed.set_value(None);
-            stage.end_hold();
         }
         if let Some(Gesture::Turn(gesture)) = gesture {
             match handles::find(stage, gesture).filter(|_| is_complete) {
                 Some(knob) => handles::activate(stage, &knob),
-                None => _ = stage.controller.send(Touch::CancelDrag),
+                None => stage.touch(Touch::CancelDrag),
             }
         } else if let Some(Gesture::Flick(id, from)) = gesture.filter(|_| is_complete) {
             flick(stage, id, from, stage.viewport.get().to_picture(self.position(event)));
@@ -370,29 +356,7 @@ fn flick(stage: StageContext, id: MsgId, from: Point, to: Point) {
     let is_closer = |card: Rect| card.center().distance(to) < 0.7 * card.center().distance(from);
     let is_delivery = from.distance(to) < FLICK_PX || receiver.is_some_and(is_closer);
     let gesture = if is_delivery { scene::Gesture::Deliver(id) } else { scene::Gesture::Drop(id) };
-    stage.controller.send(Touch::Use(OpenMove { gesture, stop: 0 }));
-}
-
-/// Moves the focused node with the arrow keys while arranging. Returns `false` if the key doesn't apply.
-fn nudge(stage: StageContext, event: &KeyboardEvent) -> bool {
-    let (dx, dy) = match event.key().as_str() {
-        "ArrowRight" => (1.0, 0.0),
-        "ArrowLeft" => (-1.0, 0.0),
-        "ArrowDown" => (0.0, 1.0),
-        "ArrowUp" => (0.0, -1.0),
-        _ => return false,
-    };
-    let Some(Target::Node(node)) = event_target_of(event).filter(|_| stage.can_arrange()) else {
-        return false;
-    };
-    let Some(center) = stage.card(node).map(Rect::center) else { return false };
-    let (canvas, step) = (stage.canvas.get(), if event.shift_key() { 5.0 * NUDGE } else { NUDGE });
-    let center = Point { x: center.x + dx * step * canvas.width, y: center.y + dy * step * canvas.height };
-    if let Some(position) = move_node(stage, node, center) {
-        let (x, y) = (position.x / 10, position.y / 10);
-        announce(tr!("{node} at {x}% across, {y}% down", node = position.node, x = x, y = y));
-    }
-    true
+    stage.touch(Touch::Use(OpenMove { gesture, stop: 0 }));
 }
 
 /// Zooms with the plus, minus and zero keys. Returns `false` for other keys.

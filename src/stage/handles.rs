@@ -33,7 +33,7 @@ pub fn handle_of(stage: StageContext, event: &Event) -> Option<Handle> {
 
 /// Presses a button, or lets go of a knob at its current stop.
 pub fn activate(stage: StageContext, handle: &Handle) {
-    stage.controller.send(Touch::Use(OpenMove { gesture: handle.gesture, stop: handle.stop }));
+    stage.touch(Touch::Use(OpenMove { gesture: handle.gesture, stop: handle.stop }));
 }
 
 /// Previews a knob at the stop that is nearest to `point`.
@@ -44,7 +44,7 @@ pub fn drag_to(stage: StageContext, gesture: Gesture, point: Point) {
     });
     if let Some(stop) = nearest.filter(|stop| find(stage, gesture).is_some_and(|handle| handle.stop != *stop))
     {
-        stage.controller.send(Touch::Drag(OpenMove { gesture, stop }));
+        stage.touch(Touch::Drag(OpenMove { gesture, stop }));
     }
 }
 
@@ -59,7 +59,7 @@ pub fn handle_key(stage: StageContext, event: &KeyboardEvent) -> bool {
         "End" => last,
         _ => return false,
     };
-    stage.controller.send(Touch::Drag(OpenMove { gesture, stop }));
+    stage.touch(Touch::Drag(OpenMove { gesture, stop }));
     true
 }
 

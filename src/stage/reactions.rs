@@ -8,7 +8,7 @@ use faultline_scene::{Canvas, Px, Rect, Scene};
 use faultline_sim::EventKind;
 
 use super::context::StageContext;
-use crate::session::{Remark, Target, use_run, use_stage_effects, use_view_mode};
+use crate::session::{Remark, Target, use_run, use_stage_effects};
 use crate::stage::faults::target_id;
 use crate::ui::*;
 
@@ -90,11 +90,11 @@ fn bubble(stage: StageContext, remark: &Remark) -> View {
 
 /// Makes a machine bounce when an envelope reaches it, and reel when it restarts.
 fn animate_machines(stage: StageContext) {
-    let (run, mode) = (use_run(), use_view_mode());
+    let run = use_run();
     effect(move |last: Option<(u32, Rc<Scene>)>| {
         let (scene, cursor) = (stage.scene.get(), untrack(|| run.cursor()));
         let last = last.filter(|(from, _)| (1..=MAX_ANIMATED_EVENTS).contains(&cursor.saturating_sub(*from)));
-        if let Some((from, earlier)) = last.filter(|_| !scene.dots && untrack(|| !mode.shows_details())) {
+        if let Some((from, earlier)) = last.filter(|_| !scene.dots) {
             // Bouncing at every heartbeat would keep the whole picture repainting.
             let envelopes = || earlier.messages.iter().filter(|it| it.prominence == Prominence::Envelope);
             for event in (from + 1..=cursor).filter_map(|number| untrack(|| run.event(number))) {

@@ -202,7 +202,7 @@ impl Sprite {
         match (target_of(item), role_of(item)) {
             (Some(target), _) => {
                 inner.set_id(&target_id(&target));
-                for (name, value) in [("role", "button"), ("tabindex", "-1"), ("aria-haspopup", "menu")] {
+                for (name, value) in [("role", "button"), ("tabindex", "-1")] {
                     set(&inner, name, value);
                 }
             }

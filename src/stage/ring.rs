@@ -19,7 +19,7 @@ use crate::ui::*;
 /// The number of arrow key presses that go once around the ring. With Shift, it takes a fifth as many.
 const KEY_STEPS: u64 = 120;
 
-/// Returns the lesson's handle for moving `node`, whose stops are positions on the ring. The workbench needs none.
+/// Returns the lesson's handle for moving `node`, whose stops are positions on the ring. The sandbox needs none.
 fn handle(stage: StageContext, node: NodeId) -> Option<Handle> {
     let scene = stage.scene.get_untracked();
     let moves_node = |it: &&Handle| matches!(it.gesture, Gesture::Slide(at, _) if at == node);
@@ -50,7 +50,7 @@ pub fn pick_up(stage: StageContext, target: &Target) -> bool {
 /// Returns `true` if the learner can move `node` along the ring.
 pub fn can_move(stage: StageContext, node: NodeId) -> bool {
     stage.scene.get_untracked().movable_member(node).is_some_and(|_| {
-        if untrack(|| stage.mode.shows_details()) {
+        if stage.tools.is_some() {
             !stage.restrictions.disables(Feature::Faults)
         } else {
             handle(stage, node).is_some()
@@ -76,7 +76,7 @@ pub fn drop_member(stage: StageContext) {
     stage.effects.set_drag(None);
     if let Some(Handle { gesture, stops, .. }) = handle(stage, node) {
         let stop = stops.iter().position(|stop| stop.0.unsigned_abs() == position).unwrap_or_default();
-        stage.controller.send(Touch::Use(OpenMove { gesture, stop }));
+        stage.touch(Touch::Use(OpenMove { gesture, stop }));
     } else if let Some(operation) = operation {
         stage.editor.act_or_warn(Action::Invoke(node, format!("{operation} {position}")));
         stage.playback.play();

@@ -1,14 +1,16 @@
 //! Computes the menu entries for a node, message or link, independently of the DOM.
 
+mod more;
 mod network;
 mod node;
 
 use faultline_course::Verb;
 use faultline_i18n::tr;
+use faultline_model::{Duration, NodeId, format};
 use faultline_scene::{Gesture, Handle, Message, Names};
 use faultline_sim::{Action, AnyWorld, WorldView};
 
-use super::form::Form;
+pub use self::more::{commands, more_entries};
 use crate::session::{StageConfig, Target};
 use crate::ui::widgets::Icon;
 
@@ -23,6 +25,8 @@ pub struct Entry {
     pub shortcut: Option<&'static str>,
     /// Whether a separator precedes this entry.
     pub starts_section: bool,
+    /// The name under which More faults lists the entry's targets, if it does.
+    pub heading: Option<&'static str>,
     /// The effect of selecting this entry.
     pub action: MenuAction,
 }
@@ -34,21 +38,38 @@ pub enum MenuAction {
     Apply(Vec<Action>),
     /// Makes a lesson's move, as its handle would.
     Use(Handle),
-    /// Opens a form for the action's parameters.
-    OpenForm(Form),
+    /// Performs a line of a script.
+    Perform(String),
+    /// Opens the form for a request by this node.
+    OpenRequest(NodeId),
+    /// Opens the command line.
+    OpenCommand,
     /// Opens a submenu.
     OpenSubmenu(Vec<Entry>),
 }
 
 impl Entry {
     fn new(label: &str, icon: Icon, action: MenuAction) -> Entry {
-        Entry { label: label.to_owned(), icon, shortcut: None, starts_section: false, action }
+        Entry { label: label.to_owned(), icon, shortcut: None, starts_section: false, heading: None, action }
     }
     fn action(label: &str, icon: Icon, action: Action) -> Entry {
         Entry::new(label, icon, MenuAction::Apply(vec![action]))
     }
-    fn form(label: &str, icon: Icon, form: Form) -> Entry {
-        Entry::new(label, icon, MenuAction::OpenForm(form))
+    fn submenu(label: &str, icon: Icon, entries: Vec<Entry>) -> Entry {
+        Entry::new(label, icon, MenuAction::OpenSubmenu(entries))
+    }
+    /// Creates a submenu with an entry for each labeled value.
+    fn presets<T>(
+        label: &str,
+        icon: Icon,
+        values: impl IntoIterator<Item = (T, String)>,
+        actions: impl Fn(T) -> Vec<Action>,
+    ) -> Entry {
+        let entry = |(value, label): (T, String)| Entry::new(&label, icon, MenuAction::Apply(actions(value)));
+        Entry::submenu(label, icon, values.into_iter().map(entry).collect())
+    }
+    fn under(self, heading: &'static str) -> Entry {
+        Entry { heading: Some(heading), ..self }
     }
     fn with_shortcut(self, key: &'static str) -> Entry {
         Entry { shortcut: Some(key), ..self }
@@ -131,6 +152,19 @@ pub fn entries(context: MenuContext<'_>, target: &Target) -> Option<(String, Vec
     }
 }
 
+/// Returns the presets for a delay or a latency.
+fn delays() -> [(Duration, String); 4] {
+    [20, 100, 500, 2_000].map(Duration::millis).map(|delay| (delay, format::brief_duration(delay.0)))
+}
+
+/// Adds a preset that restores the default.
+fn or_default<T>(values: impl IntoIterator<Item = (T, String)>) -> impl Iterator<Item = (Option<T>, String)> {
+    values
+        .into_iter()
+        .map(|(value, label)| (Some(value), label))
+        .chain([(None, tr!("Back to normal").to_owned())])
+}
+
 /// Concatenates two menu sections, with a separator if neither is empty.
 fn join_sections(mut first: Vec<Entry>, mut second: Vec<Entry>) -> Vec<Entry> {
     if let (false, Some(entry)) = (first.is_empty(), second.first_mut()) {
@@ -152,7 +186,6 @@ pub fn shortcut_action(view: &WorldView, config: &StageConfig, target: &Target, 
 #[cfg(test)]
 mod tests {
     use faultline_catalog as catalog;
-    use faultline_model::NodeId;
     use faultline_sim::Scenario;
 
     use super::*;
@@ -240,27 +273,26 @@ mod tests {
     }
 
     #[test]
-    fn every_form_accepts_its_defaults() {
-        let mut world = raft_world();
-        for _ in 0..12 {
-            world.step();
-        }
-        let view = world.view();
-        let mut applied = 0;
-        for target in targets(world.as_ref()) {
-            for entry in flatten_submenus(menu_entries(world.as_ref(), &StageConfig::default(), &target)) {
-                let MenuAction::OpenForm(form) = entry.action else {
-                    continue;
-                };
-                let values = crate::stage::faults::fields::Values::from_fields(&form.fields(&view));
-                let mut fork = world.fork();
-                for action in form.parse(&values, &view).unwrap() {
-                    fork.apply(&action).unwrap();
-                    applied += 1;
-                }
+    fn more_faults_and_the_example_commands_work_in_every_protocol() {
+        for protocol in catalog::protocols() {
+            let mut world = build_world(protocol.slug);
+            (0..12).for_each(|_| _ = world.step());
+            let (names, view, config) = (&Names::default(), &world.view(), &StageConfig::default());
+            let context = MenuContext { names, view, config, world: Some(world.as_ref()) };
+            let lines =
+                flatten_submenus(more_entries(context)).into_iter().filter_map(|it| match it.action {
+                    MenuAction::Perform(line) => Some(line),
+                    _ => None,
+                });
+            for line in lines.chain(commands(context)) {
+                let mut timeline =
+                    faultline_sim::Timeline::new(Scenario::default(), build_world(protocol.slug));
+                (0..12).for_each(|_| _ = timeline.step());
+                let result =
+                    faultline_sim::perform(&mut timeline, &line).map(drop).map_err(|it| it.to_string());
+                assert_eq!(result, Ok(()), "{}: {line}", protocol.slug);
             }
         }
-        assert!(applied > 60, "{applied}");
     }
 
     #[test]
@@ -269,26 +301,11 @@ mod tests {
         let config = StageConfig::default();
         let node = Target::Node(NodeId(0));
         let while_up = labels(world.as_ref(), &config, &node);
-        assert_eq!(
-            while_up,
-            [
-                "Write…",
-                "Read…",
-                "Cas…",
-                "Crash",
-                "Pause",
-                "Skew clock +5 s",
-                "Skew clock −5 s",
-                "Set clock…",
-                "Slow down…",
-                "Clock",
-                "Disk"
-            ]
-        );
+        assert_eq!(while_up, ["Request…", "Crash", "Pause", "Time out", "Clock", "Slow down", "Disk"]);
         world.apply(&Action::Crash(NodeId(0))).unwrap();
         assert_eq!(labels(world.as_ref(), &config, &node), ["Restart", "Restart with empty disk"]);
         let link = Target::Link(NodeId(0), NodeId(1));
-        let common = ["Lose packets…", "Duplicate packets…", "Preserve order", "Latency…", "Bandwidth…"];
+        let common = ["Lose packets", "Duplicate packets", "Preserve order", "Latency", "Bandwidth"];
         let assert_link_menu = |world: &dyn AnyWorld, before: &[&str], after: &[&str]| {
             assert_eq!(labels(world, &config, &link), [before, &common[..], after].concat());
         };
@@ -310,15 +327,14 @@ mod tests {
             let world = build_world(protocol);
             let nodes =
                 targets(world.as_ref()).into_iter().filter(|target| matches!(target, Target::Node(_)));
-            let mut entries = nodes.flat_map(|node| {
-                flatten_submenus(menu_entries(world.as_ref(), &StageConfig::default(), &node))
-            });
+            let mut entries =
+                nodes.flat_map(|node| menu_entries(world.as_ref(), &StageConfig::default(), &node));
             entries.any(|entry| entry.label == label)
         };
-        assert!(!offers("raft", "Remove") && !offers("raft", "Lie…"));
+        assert!(!offers("raft", "Remove") && !offers("raft", "Lie"));
         let slugs = || catalog::protocols().iter().map(|entry| entry.slug);
         assert!(slugs().any(|slug| offers(slug, "Remove")));
-        assert!(slugs().any(|slug| offers(slug, "Lie…")));
+        assert!(slugs().any(|slug| offers(slug, "Lie")));
     }
 
     #[test]
@@ -326,7 +342,7 @@ mod tests {
         let world = raft_world();
         let crash_only = StageConfig { palette: Some(vec![Verb::Crash]), ..StageConfig::default() };
         let node = labels(world.as_ref(), &crash_only, &Target::Node(NodeId(1)));
-        assert_eq!(node, ["Write…", "Read…", "Cas…", "Crash", "Crash, keep unsynced writes"]);
+        assert_eq!(node, ["Request…", "Crash", "Crash, keep unsynced writes"]);
         let link = Target::Link(NodeId(0), NodeId(1));
         assert!(labels(world.as_ref(), &crash_only, &link).is_empty());
     }

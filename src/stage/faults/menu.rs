@@ -1,34 +1,194 @@
-//! The context menu of a node, message or link. Submenus replace the menu's contents in place.
+//! Three views of the same entries: a target's context menu, its buttons in the inspector, and More faults.
+//!
+//! A submenu replaces its parent's entries in place.
 
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_sim::Action;
+use faultline_model::NodeId;
 use leptos::ev::{KeyboardEvent, pointerdown};
 use wasm_bindgen::JsCast;
 
-use super::entries::{Entry, MenuAction, MenuContext, entries, stack_entries};
-use super::form::{Form, sync_operation_fields};
-use super::form_view::FormView;
+use super::entries::{Entry, MenuAction, MenuContext, commands, entries, more_entries, stack_entries};
+use super::request::RequestForm;
 use super::{MenuAnchor, target_id};
-use crate::session::{CurrentRun, RunEditor, Target, use_editor, use_playback, use_run, use_view_mode};
+use crate::session::{
+    CurrentRun, Feature, RunEditor, StageSetup, Target, use_editor, use_playback, use_restrictions, use_run,
+    use_stage_setup,
+};
 use crate::stage::context::{StageContext, use_stage};
 use crate::stage::handles;
-use crate::ui::widgets::{Icon, LazyPane, MenuBox, focus_first, focus_on, is_focus_lost, lazy};
+use crate::ui::widgets::{Icon, LazyPane, MenuBox, focus_on, is_focus_lost, lazy};
 use crate::ui::*;
 
-/// Renders the open menu, if any.
-#[component]
-pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
-    let (playback, mode) = (use_playback(), use_view_mode());
-    // Pause while a message's menu is open, so that the message isn't delivered in the meantime. With
-    // Details closed, pause for every menu. Playback resumes when the menu closes.
-    effect(move |was_playing: Option<bool>| {
-        let details_closed = !untrack(|| mode.shows_details());
-        let should_pause = open.with(|open| {
-            open.as_ref().is_some_and(|anchor| details_closed || matches!(anchor.target, Target::Msg(_)))
+/// The height of an entry, and that of a menu's title and padding, in pixels.
+const ROW_PX: usize = 44;
+const FRAME_PX: usize = 74;
+
+/// A title and its entries, or `None` if their target no longer exists.
+type Contents = Option<(String, Vec<Entry>)>;
+
+/// The learner's place in a tree of entries.
+#[derive(Clone, Copy)]
+struct Browser {
+    editor: RunEditor,
+    contents: Memo<Contents>,
+    /// The selector of the element that shows the entries.
+    root: &'static str,
+    /// The labels of the open submenus, outermost first.
+    path: RwSignal<Vec<String>>,
+    /// The node whose request form has replaced the entries.
+    request: RwSignal<Option<NodeId>>,
+    /// Follows the choice of an entry that leads no further.
+    on_done: Callback<MenuAction>,
+}
+
+impl Browser {
+    fn new(root: &'static str, contents: Memo<Contents>, on_done: impl Fn(MenuAction) + 'static) -> Browser {
+        let (path, request) = (RwSignal::new(vec![]), RwSignal::new(None));
+        Browser { editor: use_editor(), contents, root, path, request, on_done: Callback::new(on_done) }
+    }
+
+    /// Returns the entries of the open submenu, or else those at the top.
+    fn entries(self) -> Vec<Entry> {
+        let descend =
+            |entries: Vec<Entry>, label: &String| match entries.into_iter().find(|it| it.label == *label) {
+                Some(Entry { action: MenuAction::OpenSubmenu(inner), .. }) => inner,
+                _ => vec![],
+            };
+        self.path.read().iter().fold(self.contents.get().unwrap_or_default().1, descend)
+    }
+
+    fn title(self) -> String {
+        let title = self.contents.with(|it| it.as_ref().map(|(title, _)| title.clone()));
+        title.into_iter().chain(self.path.get()).collect::<Vec<_>>().join(": ")
+    }
+
+    fn select(self, index: usize) {
+        let Some(Entry { label, action, .. }) = untrack(|| self.entries()).into_iter().nth(index) else {
+            return;
+        };
+        let result = match &action {
+            MenuAction::OpenSubmenu(_) => {
+                self.path.update(|path| path.push(label));
+                return self.focus("[aria-label]".to_owned());
+            }
+            MenuAction::OpenRequest(node) => {
+                self.request.set(Some(*node));
+                return self.focus(":is(select, input)".to_owned());
+            }
+            MenuAction::Apply(actions) => {
+                actions.iter().try_for_each(|action| self.editor.act(action.clone()))
+            }
+            MenuAction::Perform(line) => self.editor.perform(line),
+            MenuAction::Use(_) | MenuAction::OpenCommand => Ok(()),
+        };
+        if let Err(error) = result {
+            notify(Severity::Warning, error.0);
+        }
+        self.path.set(vec![]);
+        self.on_done.run(action);
+    }
+
+    /// Leaves the request form or the open submenu. Returns `false` if there is neither.
+    fn back(self) -> bool {
+        let left_form = self.request.try_update(Option::take).flatten().map(|_| tr!("Request…").to_owned());
+        let label = left_form.or_else(|| self.path.try_update(Vec::pop)?);
+        label.inspect(|label| self.focus(format!("[aria-label={label:?}]"))).is_some()
+    }
+
+    fn focus(self, selector: String) {
+        request_animation_frame(move || _ = focus_on(&format!("{} {selector}", self.root)));
+    }
+
+    /// Renders the entries, as the items of a menu or as plain buttons.
+    fn view(self, is_menu: bool) -> View {
+        // An entry's action changes as the run goes on, but its button has to survive a press.
+        let labels = Memo::new(move |_| self.entries().into_iter().map(|it| it.label).collect::<Vec<_>>());
+        let (class, role, tabindex) =
+            if is_menu { ("menu-item", Some("menuitem"), "-1") } else { ("btn", None, "0") };
+        let button = move |(index, entry): (usize, Entry)| {
+            let has_submenu = matches!(entry.action, MenuAction::OpenSubmenu(_));
+            view! {
+                {(is_menu && entry.starts_section).then(|| view! { <div class="menu-rule" role="separator"></div> })}
+                <button
+                    type="button"
+                    class=class
+                    role=role
+                    tabindex=tabindex
+                    aria-label=entry.label.clone()
+                    aria-haspopup=(is_menu && has_submenu).then_some("menu")
+                    aria-expanded=has_submenu.then_some("false")
+                    on:click=move |_| self.select(index)
+                >
+                    {entry.icon.view()}
+                    <span>{entry.label}</span>
+                    {has_submenu.then(|| view! { <i class="more" aria-hidden="true">"›"</i> })}
+                    {entry.shortcut.filter(|_| is_menu).map(|key| view! { <i class="key" data-key=key></i> })}
+                </button>
+            }
+        };
+        let contents = move || match self.request.get() {
+            Some(node) => {
+                let on_sent = Some(Callback::new(move |()| self.on_done.run(MenuAction::OpenRequest(node))));
+                untrack(|| view! { <RequestForm node=Some(node) on_sent/> })
+            }
+            None => {
+                labels.track();
+                untrack(|| self.entries()).into_iter().enumerate().map(button).collect_view()
+            }
+        };
+        view! {
+            <Show when=move || !self.path.read().is_empty() || !is_menu && self.request.get().is_some()>
+                <button type="button" class=format!("{class} menu-up") role=role tabindex=tabindex on:click=move |_| _ = self.back()>
+                    {Icon::Back.view()}<span>{tr!("Back")}</span>
+                </button>
+            </Show>
+            {contents}
+        }
+    }
+
+    /// Renders the entries as a popup. The argument of `close` says whether to give the focus back.
+    fn menu(self, style: Signal<String>, close: Callback<bool>) -> View {
+        on_window(pointerdown, move |event| {
+            let element = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+            if element.and_then(|it| it.closest(".menu, #more-faults[aria-expanded=true]").ok()?).is_none() {
+                close.run(false);
+            }
         });
-        if should_pause {
+        let dialog = Signal::derive(move || self.request.get().is_some());
+        let on_keydown = move |event: KeyboardEvent| {
+            let is_handled = match event.key().as_str() {
+                "ArrowLeft" | "Escape" => !dialog.get_untracked() && self.back(),
+                "ArrowRight" => open_focused_submenu(&event),
+                _ => false,
+            };
+            if is_handled {
+                event.prevent_default();
+                event.stop_propagation();
+            }
+        };
+        view! {
+            <MenuBox label=untrack(move || self.title()) style dialog close=move |restores_focus| close.run(restores_focus)>
+                <div class="menu-title" role="presentation">{move || self.title()}</div>
+                <div role="presentation" on:keydown=on_keydown>{self.view(true)}</div>
+            </MenuBox>
+        }
+    }
+}
+
+/// Opens the submenu of the focused entry. Returns `false` if it has none.
+fn open_focused_submenu(event: &KeyboardEvent) -> bool {
+    let item = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlElement>().ok());
+    let parent_item = item.filter(|item| item.has_attribute("aria-haspopup"));
+    parent_item.inspect(web_sys::HtmlElement::click).is_some()
+}
+
+/// Stops the run while a menu `is_open`, so that its entries stay valid.
+pub fn pause_while(is_open: impl Fn() -> bool + 'static) {
+    let playback = use_playback();
+    effect(move |was_playing: Option<bool>| {
+        if is_open() {
             let is_playing = untrack(|| playback.is_playing());
             playback.pause();
             return was_playing.unwrap_or_default() || is_playing;
@@ -38,104 +198,87 @@ pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
         }
         false
     });
-    let target = Memo::new(move |_| open.with(|open| open.as_ref().map(|open| open.target.clone())));
-    on_window(pointerdown, move |event| {
-        let inside = event
-            .target()
-            .and_then(|target| target.dyn_into::<web_sys::Element>().ok())
-            .is_some_and(|target| target.closest(".menu").ok().flatten().is_some());
-        if !inside && open.with_untracked(Option::is_some) {
-            open.set(None);
+}
+
+fn with_context<T>(run: CurrentRun, setup: StageSetup, read: impl FnOnce(MenuContext<'_>) -> T) -> Option<T> {
+    let (view, names, config) = (&run.view(), &run.names(), &setup.config());
+    run.with_timeline(|timeline| read(MenuContext { view, names, config, world: Some(timeline.world()) }))
+}
+
+/// Returns lines of script that are valid at the cursor.
+pub fn example_commands(run: CurrentRun, setup: StageSetup) -> Vec<String> {
+    untrack(|| with_context(run, setup, commands)).unwrap_or_default()
+}
+
+/// The menu of rarer faults.
+#[component]
+pub fn MoreMenu(close: Callback<bool>, open_command: Callback<()>) -> impl IntoView {
+    let (run, setup) = (use_run(), use_stage_setup());
+    let contents =
+        Memo::new(move |_| Some((tr!("More faults").to_owned(), with_context(run, setup, more_entries)?)));
+    let browser = Browser::new(".menu", contents, move |action| {
+        close.run(true);
+        if action == MenuAction::OpenCommand {
+            open_command.run(());
         }
     });
+    browser.menu(Signal::stored(String::new()), close)
+}
+
+/// A button for each action on a machine, a message or a link.
+#[component]
+pub fn Actions(target: Target) -> impl IntoView {
+    let (run, setup) = (use_run(), use_stage_setup());
+    let contents = Memo::new(move |_| with_context(run, setup, |context| entries(context, &target))?);
+    let browser = Browser::new(".target-actions", contents, |_| {
+        request_animation_frame(|| {
+            _ = is_focus_lost() && (focus_on(".target-actions button") || focus_on("[role=tabpanel]"));
+        });
+    });
+    (!use_restrictions().disables(Feature::Faults))
+        .then(|| view! { <div class="target-actions" role="group" aria-label=tr!("Actions")>{browser.view(false)}</div> })
+}
+
+/// The stage's context menu, while it's open.
+#[component]
+pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
+    pause_while(move || open.with(Option::is_some));
+    let target = Memo::new(move |_| open.with(|open| open.as_ref().map(|open| open.target.clone())));
     move || target.get().map(|target| lazy(tr!("The menu"), move || load_menu(open, target.clone())))
 }
 
-/// The state of an open menu.
-#[derive(Clone, Copy)]
-struct MenuState {
-    stage: StageContext,
-    open: RwSignal<Option<MenuAnchor>>,
-    /// The DOM id of the menu's target.
-    id: StoredValue<String>,
-    /// The title and entries, or `None` if the target no longer exists.
-    contents: Memo<Option<(String, Vec<Entry>)>>,
-    /// The label of the open submenu, if any.
-    submenu: RwSignal<Option<String>>,
-    form: RwSignal<Option<Form>>,
+chunk! {
+    panels: fn load_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> LazyPane {
+        Rc::new(move || context_menu(open, target.clone()))
+    }
 }
 
-impl MenuState {
-    fn close(self, restore_focus: bool) {
-        self.open.set(None);
-        // If the target no longer exists, focus a node instead.
-        if restore_focus && !self.id.with_value(|id| focus_on(&format!("#{id}"))) {
+fn context_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
+    let (stage, selector) = (use_stage(), format!("#{}", target_id(&target)));
+    let close = Callback::new(move |restores_focus: bool| {
+        open.set(None);
+        if restores_focus && !focus_on(&selector) {
             focus_on(".picture [id^=node-]");
         }
-    }
-
-    fn select(self, entry: &Entry) {
-        match &entry.action {
-            MenuAction::Apply(actions) => {
-                self.close(true);
-                apply_actions(self.stage.editor, actions.clone());
-                keep_focus_on_stage(self.stage.run);
-            }
-            MenuAction::Use(handle) => {
-                self.close(true);
-                handles::activate(self.stage, handle);
-                keep_focus_on_stage(self.stage.run);
-            }
-            MenuAction::OpenForm(form) => {
-                self.form.set(Some(form.clone()));
-                request_animation_frame(|| {
-                    focus_first(".menu form");
-                });
-            }
-            MenuAction::OpenSubmenu(_) => {
-                self.submenu.set(Some(entry.label.clone()));
-                request_animation_frame(|| {
-                    focus_on(".menu [role=menuitem]:not(.menu-up)");
-                });
-            }
+    });
+    let contents = Memo::new(move |_| menu_contents(stage, &target));
+    effect(move |_| {
+        if contents.with(Option::is_none) {
+            open.set(None);
         }
-    }
-
-    /// Returns to the parent menu. Returns `false` if no submenu was open.
-    fn close_submenu(self) -> bool {
-        let Some(label) = self.submenu.get_untracked() else { return false };
-        self.submenu.set(None);
-        request_animation_frame(move || {
-            focus_on(&format!(".menu [aria-label=\"{label}\"]"));
-        });
-        true
-    }
-
-    /// Returns the entries of the current menu level.
-    fn items(self) -> Vec<Entry> {
-        let Some((_, items)) = self.contents.get() else { return vec![] };
-        match self.submenu.get() {
-            None => items,
-            Some(label) => {
-                let parent = items.into_iter().find(|entry| entry.label == label);
-                match parent.map(|entry| entry.action) {
-                    Some(MenuAction::OpenSubmenu(items)) => items,
-                    _ => vec![],
-                }
-            }
+    });
+    let browser = Browser::new(".menu", contents, move |action| {
+        close.run(true);
+        if let MenuAction::Use(handle) = action {
+            handles::activate(stage, &handle);
         }
-    }
-
-    fn title(self) -> String {
-        let title = self
-            .contents
-            .with(|contents| contents.as_ref().map(|(title, _)| title.clone()))
-            .unwrap_or_default();
-        match self.submenu.get() {
-            Some(label) => format!("{title}: {label}"),
-            None => title,
-        }
-    }
+        keep_focus_on_stage(stage.run);
+    });
+    let style = Signal::derive(move || {
+        let height = (browser.entries().len() + 1) * ROW_PX + FRAME_PX;
+        open.with(|open| open.as_ref().map_or_else(String::new, |open| open.style(height)))
+    });
+    browser.menu(style, close)
 }
 
 /// Keeps keyboard focus on the stage after an action that may remove the focused element. If focus is
@@ -158,158 +301,9 @@ pub fn has_actions(stage: StageContext, target: &Target) -> bool {
     untrack(|| menu_contents(stage, target)).is_some_and(|(_, items)| !items.is_empty())
 }
 
-/// Returns the current menu title and entries for `target`.
-fn menu_contents(stage: StageContext, target: &Target) -> Option<(String, Vec<Entry>)> {
-    if let Some(stack) = stage.stack_of(target) {
-        return Some(stack_entries(&stack, &stage.scene.get().handles));
-    }
-    let run = stage.run;
-    let (view, names, config) = (&run.view(), &run.names(), &stage.setup.config());
-    run.with_timeline(|timeline| {
-        entries(MenuContext { view, names, config, world: Some(timeline.world()) }, target)
-    })?
-}
-
-chunk! {
-    panels: fn load_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> LazyPane {
-        Rc::new(move || render_menu(open, target.clone()))
-    }
-}
-
-fn render_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
-    let (stage, mode) = (use_stage(), use_view_mode());
-    let id = StoredValue::new(target_id(&target));
-    let contents = Memo::new(move |_| menu_contents(stage, &target));
-    let state =
-        MenuState { stage, open, id, contents, submenu: RwSignal::new(None), form: RwSignal::new(None) };
-    let is_empty = Memo::new(move |_| state.items().is_empty());
-    effect(move |_| {
-        if contents.with(Option::is_none) {
-            open.set(None);
-        } else if is_empty.get() && state.form.with(Option::is_none) {
-            // The submenu has no entries left.
-            state.submenu.set(None);
-        }
-    });
-    let style = Signal::derive(move || {
-        // Estimated height in pixels: 350 for a form, or else the entries plus the title and padding.
-        let row = if mode.shows_details() { 34 } else { 44 };
-        let height = if state.form.with(Option::is_some) { 350 } else { state.items().len() * row + 74 };
-        open.with(|open| open.as_ref().map_or_else(String::new, |open| open.style(height)))
-    });
-    let dialog = Signal::derive(move || state.form.with(Option::is_some) || is_empty.get());
-    let on_keydown = move |event: KeyboardEvent| {
-        let handled = match event.key().as_str() {
-            "ArrowLeft" | "Escape" => state.form.with_untracked(Option::is_none) && state.close_submenu(),
-            "ArrowRight" => open_focused_submenu(&event),
-            _ => false,
-        };
-        if handled {
-            event.prevent_default();
-            event.stop_propagation();
-        }
-    };
-    let content = move || match state.form.get() {
-        Some(form) => render_form(form, Callback::new(move |()| state.close(true))),
-        None => render_entries(state),
-    };
-    view! {
-        <MenuBox label=untrack(move || state.title()) style dialog close=move |restore_focus| state.close(restore_focus)>
-            <div class="menu-title" role="presentation">{move || state.title()}</div>
-            <div role="presentation" on:keydown=on_keydown>{content}</div>
-        </MenuBox>
-    }
-}
-
-/// Opens the submenu of the focused entry. Returns `false` if it has none.
-fn open_focused_submenu(event: &KeyboardEvent) -> bool {
-    let item = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlElement>().ok());
-    let parent_item = item.filter(|item| item.has_attribute("aria-haspopup"));
-    parent_item.inspect(web_sys::HtmlElement::click).is_some()
-}
-
-/// Renders `form` and applies its actions on submit.
-pub fn render_form(form: Form, on_success: Callback<()>) -> View {
-    let (run, editor) = (use_run(), use_editor());
-    let view = untrack(|| run.view());
-    let fields = form.fields(&view);
-    let forms = match &form {
-        Form::Invoke(_, forms) => forms.clone(),
-        _ => vec![],
-    };
-    let sync_fields = Callback::new(move |(mut values, changed_key)| {
-        sync_operation_fields(&forms, &mut values, changed_key);
-        values
-    });
-    let (preview_form, submit_form) = (form.clone(), form.clone());
-    FormView {
-        fields,
-        submit_label: form.submit_label(),
-        on_change: matches!(form, Form::Invoke(..)).then_some(sync_fields),
-        preview: Callback::new(move |values| preview_form.preview(&values, &untrack(|| run.view()))),
-        submit: Callback::new(move |values| {
-            let actions = submit_form.parse(&values, &untrack(|| run.view()))?;
-            actions.into_iter().try_for_each(|action| editor.act(action).map_err(|error| error.0))
-        }),
-        on_success,
-    }
-    .view()
-}
-
-fn render_entries(state: MenuState) -> View {
-    let items = state.items();
-    if items.is_empty() {
-        return view! { <p class="menu-form">{tr!("No actions are available in this step.")}</p> };
-    }
-    let mut rows: Vec<View> = vec![];
-    if state.submenu.with(Option::is_some) {
-        rows.push(view! {
-            <button class="menu-item menu-up" role="menuitem" tabindex="-1" on:click=move |_| { state.close_submenu(); }>
-                {Icon::Back.view()}
-                <span>{tr!("Back")}</span>
-            </button>
-        });
-    }
-    for entry in items {
-        if entry.starts_section {
-            rows.push(view! { <div class="menu-rule" role="separator"></div> });
-        }
-        rows.push(render_entry(state, entry));
-    }
-    rows.into_view()
-}
-
-/// Applies `actions` in order, stopping with a warning at the first failure.
-fn apply_actions(editor: RunEditor, actions: Vec<Action>) {
-    for action in actions {
-        if let Err(error) = editor.act(action) {
-            notify(Severity::Warning, error.0);
-            return;
-        }
-    }
-}
-
-fn render_entry(state: MenuState, entry: Entry) -> View {
-    let has_submenu = matches!(entry.action, MenuAction::OpenSubmenu(_));
-    let (label, text, icon, key) = (entry.label.clone(), entry.label.clone(), entry.icon, entry.shortcut);
-    let suffix = match (has_submenu, key) {
-        (true, _) => Some(view! { <i class="more" aria-hidden="true">"›"</i> }),
-        (false, Some(key)) => Some(view! { <i class="key" data-key=key></i> }),
-        _ => None,
-    };
-    view! {
-        <button
-            class="menu-item"
-            role="menuitem"
-            tabindex="-1"
-            aria-label=label
-            aria-haspopup=has_submenu.then_some("menu")
-            aria-expanded=has_submenu.then_some("false")
-            on:click=move |_| state.select(&entry)
-        >
-            {icon.view()}
-            <span>{text}</span>
-            {suffix}
-        </button>
+fn menu_contents(stage: StageContext, target: &Target) -> Contents {
+    match stage.stack_of(target) {
+        Some(stack) => Some(stack_entries(&stack, &stage.scene.get().handles)),
+        None => with_context(stage.run, stage.setup, |context| entries(context, target))?,
     }
 }

@@ -21,11 +21,6 @@ pub fn focus_on(selector: &str) -> bool {
     }
 }
 
-/// Focuses the first visible, focusable element inside `selector`.
-pub fn focus_first(selector: &str) -> bool {
-    focus_on(&format!("{selector} :is(button, input, select, [tabindex='0']):not([hidden], [hidden] *)"))
-}
-
 /// Scrolls the first element that matches `selector` into view, by the smallest possible distance.
 pub fn reveal(selector: &str) {
     if let Ok(Some(element)) = document().query_selector(selector) {

@@ -2,11 +2,10 @@
 
 use faultline_course::Verb;
 use faultline_i18n::tr;
-use faultline_model::{NodeId, SortedSet};
+use faultline_model::{Bandwidth, Latency, NodeId, Probability, SortedSet};
 use faultline_sim::{Action, InFlightMessage, LinkView, Status, WorldView};
 
-use super::super::form::Form;
-use super::{Entry, MenuAction, MenuContext, join_sections};
+use super::{Entry, MenuAction, MenuContext, delays, join_sections, or_default};
 use crate::session::StageConfig;
 use crate::ui::widgets::Icon;
 
@@ -23,10 +22,16 @@ pub fn message_entries(message: &InFlightMessage, context: MenuContext<'_>) -> V
         entries.push(Entry::action(tr!("Drop"), Icon::Drop, Action::Drop(id)).with_shortcut("D"));
     }
     if context.allows(Verb::Delay) {
-        entries.push(Entry::form(tr!("Delay…"), Icon::Delay, Form::Delay(id)));
+        entries.push(
+            Entry::presets(tr!("Delay"), Icon::Delay, delays(), |by| vec![Action::Delay(id, by)])
+                .under(tr!("Delay a message")),
+        );
     }
     if context.allows(Verb::Duplicate) {
-        entries.push(Entry::action(tr!("Duplicate"), Icon::Copy, Action::Duplicate(id)));
+        entries.push(
+            Entry::action(tr!("Duplicate"), Icon::Copy, Action::Duplicate(id))
+                .under(tr!("Duplicate a message")),
+        );
     }
     // A message can outlive its link.
     if context.view.nodes.iter().any(|node| [from, to].contains(&node.node) && node.status == Status::Left) {
@@ -50,6 +55,11 @@ pub fn message_entries(message: &InFlightMessage, context: MenuContext<'_>) -> V
     join_sections(entries, advanced)
 }
 
+fn probabilities() -> [(Probability, String); 4] {
+    const PPM_PER_PERCENT: u32 = 10_000;
+    [10, 30, 70, 0].map(|percent| (Probability(percent * PPM_PER_PERCENT), format!("{percent}%")))
+}
+
 /// The two directions of a link.
 struct Directions<'a> {
     forward: &'a LinkView,
@@ -57,6 +67,26 @@ struct Directions<'a> {
 }
 
 impl Directions<'_> {
+    /// Creates a submenu whose values apply to both directions.
+    fn presets<T: Copy>(
+        &self,
+        label: &str,
+        icon: Icon,
+        values: impl IntoIterator<Item = (T, String)>,
+        action: fn(NodeId, NodeId, T) -> Action,
+    ) -> Entry {
+        let both = self.matching(|_| true, true);
+        Entry::presets(label, icon, values, |value| {
+            both.iter().map(|&(from, to)| action(from, to, value)).collect()
+        })
+    }
+
+    /// Lists an entry for both directions under `heading`, for only one of them.
+    fn once_under(&self, heading: &'static str, entry: Entry) -> Entry {
+        let is_first = self.reverse.is_none() || self.forward.from.node < self.forward.to.node;
+        if is_first { entry.under(heading) } else { entry }
+    }
+
     /// Returns the endpoints of each direction for which `predicate` returns `expected`.
     fn matching(&self, predicate: impl Fn(&LinkView) -> bool, expected: bool) -> Vec<(NodeId, NodeId)> {
         let both = [Some(self.forward), self.reverse];
@@ -83,12 +113,15 @@ pub fn link_entries(forward: &LinkView, reverse: Option<&LinkView>, config: &Sta
     let mut entries = vec![];
     let can_cut = config.allows(Verb::Cut);
     if can_cut {
-        entries.extend(entry_for_directions(
-            tr!("Cut"),
-            Icon::Cut,
-            &directions.matching(|link| link.cut, false),
-            Action::Cut,
-        ));
+        entries.extend(
+            entry_for_directions(
+                tr!("Cut"),
+                Icon::Cut,
+                &directions.matching(|link| link.cut, false),
+                Action::Cut,
+            )
+            .map(|entry| directions.once_under(tr!("Cut a link"), entry)),
+        );
     }
     if can_cut || config.allows(Verb::Partition) {
         entries.extend(entry_for_directions(
@@ -99,13 +132,22 @@ pub fn link_entries(forward: &LinkView, reverse: Option<&LinkView>, config: &Sta
         ));
     }
     if can_cut && !forward.cut && reverse.is_some() {
-        entries.extend(entry_for_directions(tr!("Cut one way"), Icon::OneWay, &[(from, to)], Action::Cut));
+        entries.push(
+            Entry::action(tr!("Cut one way"), Icon::OneWay, Action::Cut(from, to))
+                .under(tr!("Cut a link one way")),
+        );
     }
     if config.allows(Verb::Loss) {
-        entries.push(Entry::form(tr!("Lose packets…"), Icon::Dice, Form::Loss(from, to)));
+        let entry = directions.presets(tr!("Lose packets"), Icon::Dice, probabilities(), Action::SetLoss);
+        entries.push(directions.once_under(tr!("Make a link lossy"), entry));
     }
     if config.allows(Verb::Duplicate) {
-        entries.push(Entry::form(tr!("Duplicate packets…"), Icon::Copy, Form::Duplication(from, to)));
+        entries.push(directions.presets(
+            tr!("Duplicate packets"),
+            Icon::Copy,
+            probabilities(),
+            Action::SetDuplication,
+        ));
     }
     if config.allows(Verb::Latency) {
         let (label, fifo) = if forward.fifo == Some(true) {
@@ -114,7 +156,9 @@ pub fn link_entries(forward: &LinkView, reverse: Option<&LinkView>, config: &Sta
             (tr!("Preserve order"), true)
         };
         entries.push(Entry::action(label, Icon::Forward, Action::SetFifo(from, to, fifo)));
-        entries.push(Entry::form(tr!("Latency…"), Icon::Delay, Form::Latency(from, to)));
+        let latencies = or_default(delays().map(|(delay, label)| (Latency::Constant(delay), label)));
+        let entry = directions.presets(tr!("Latency"), Icon::Delay, latencies, Action::Latency);
+        entries.push(directions.once_under(tr!("Slow down a link"), entry));
     }
     join_sections(entries, advanced_link_entries(&directions, config))
 }
@@ -123,11 +167,10 @@ pub fn link_entries(forward: &LinkView, reverse: Option<&LinkView>, config: &Sta
 fn advanced_link_entries(directions: &Directions<'_>, config: &StageConfig) -> Vec<Entry> {
     let mut entries = vec![];
     if config.allows(Verb::Bandwidth) {
-        entries.push(Entry::form(
-            tr!("Bandwidth…"),
-            Icon::Slow,
-            Form::Bandwidth(directions.forward.from.node, directions.forward.to.node),
-        ));
+        let rates = or_default(
+            [1, 10, 100].map(|kilobytes| (Bandwidth(kilobytes * 1_000), format!("{kilobytes} KB/s"))),
+        );
+        entries.push(directions.presets(tr!("Bandwidth"), Icon::Slow, rates, Action::Bandwidth));
     }
     if config.allows(Verb::Hold) {
         let not_held = directions.matching(|link| link.held, false);

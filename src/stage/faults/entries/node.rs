@@ -2,14 +2,14 @@
 
 use faultline_course::Verb;
 use faultline_i18n::{tr, translate};
-use faultline_sim::{Action, Disk, NodeView, Status};
+use faultline_player::tools::{ClockSetting, ClockUse};
+use faultline_sim::{Action, Correction, Disk, NodeView, Status};
 
-use super::super::form::Form;
-use super::{Entry, MenuAction, MenuContext, join_sections};
+use super::{Entry, MenuAction, MenuContext, delays, join_sections, or_default};
 use crate::ui::widgets::Icon;
 
-/// The change in a clock's offset from one of the [`skew_entries`].
-const SKEW_STEP_US: i64 = 5_000_000;
+/// The distance that a clock jumps, in microseconds.
+const JUMP_US: i64 = 5_000_000;
 
 /// Returns the menu entries for a node.
 pub fn node_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
@@ -24,11 +24,10 @@ pub fn node_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
                 entries.push(
                     Entry::action(tr!("Restart"), Icon::Restart, restart(Disk::Kept)).with_shortcut("C"),
                 );
-                entries.push(Entry::action(
-                    tr!("Restart with empty disk"),
-                    Icon::Restart,
-                    restart(Disk::Empty),
-                ));
+                entries.push(
+                    Entry::action(tr!("Restart with empty disk"), Icon::Restart, restart(Disk::Empty))
+                        .under(tr!("Restart with empty disk")),
+                );
             }
             let mut advanced = vec![];
             advanced.extend(entry_if_supported(
@@ -42,7 +41,10 @@ pub fn node_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
         }
         Status::Up | Status::Busy | Status::Paused => {}
     }
-    let mut entries = operation_entries(view, context);
+    let mut entries = vec![];
+    if !view.operations.is_empty() {
+        entries.push(Entry::new(tr!("Request…"), Icon::Pen, MenuAction::OpenRequest(node)));
+    }
     if can_crash {
         entries.push(Entry::action(tr!("Crash"), Icon::Crash, Action::Crash(node)).with_shortcut("C"));
     }
@@ -52,61 +54,75 @@ pub fn node_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
             _ => Entry::action(tr!("Pause"), Icon::Pause, Action::Pause(node)),
         });
     }
-    if context.allows(Verb::Skew) {
-        entries.extend(skew_entries(view));
-    }
-    if context.allows(Verb::Skew) || context.allows(Verb::Drift) {
-        entries.push(Entry::form(tr!("Set clock…"), Icon::Clock, Form::Clock(node)));
-    }
-    if context.allows(Verb::Slow) {
-        entries.push(Entry::form(tr!("Slow down…"), Icon::Slow, Form::Slow(node)));
-    }
+    entries.extend(timeout_entry(view, context));
     let mut advanced = vec![];
     advanced.extend(submenu(tr!("Clock"), Icon::Clock, clock_entries(view, context)));
-    advanced.extend(submenu(tr!("Disk"), Icon::Disk, disk_entries(view, context)));
+    if context.allows(Verb::Slow) {
+        let entry =
+            Entry::presets(tr!("Slow down"), Icon::Slow, slowdowns(), |it| vec![Action::Slow(node, it)]);
+        advanced.push(entry.under(tr!("Slow down a machine")));
+    }
+    let disk = submenu(tr!("Disk"), Icon::Disk, disk_entries(view, context));
+    advanced.extend(disk.map(|entry| entry.under(tr!("Disk faults"))));
     if context.allows(Verb::Lie) && !view.byzantine_behaviors.is_empty() {
+        let name = context.names.of(&view.id);
+        let lies =
+            view.byzantine_behaviors.iter().map(|it| (it.id, format!("{name} {}", translate(it.sentence))));
+        let lie = |id: &str| vec![Action::MakeByzantine(node, id.to_owned())];
         advanced.push(match view.active_behavior {
             Some(_) => Entry::action(tr!("Stop lying"), Icon::Heal, Action::MakeHonest(node)),
-            None => Entry::form(tr!("Lie…"), Icon::Mask, Form::Byzantine(node)),
+            None => Entry::presets(tr!("Lie"), Icon::Mask, lies, lie).under(tr!("Make a machine lie")),
         });
     }
     advanced.extend(entry_if_supported(tr!("Remove"), Icon::Close, Action::Remove(node), context));
     join_sections(entries, advanced)
 }
 
-/// Returns an entry for each operation that the node accepts.
-fn operation_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
-    let forms = context.world.map(|world| world.forms(view.node)).unwrap_or_default();
-    let entry = |form: faultline_model::OpForm| {
-        let verb = form.example.split_whitespace().next().unwrap_or("request");
-        let mut label: String = verb.chars().take(1).map(|first| first.to_ascii_uppercase()).collect();
-        label.extend(verb.chars().skip(1));
-        Entry::form(&format!("{}…", translate(&label)), Icon::Pen, Form::Invoke(view.node, vec![form]))
-    };
-    forms.into_iter().map(entry).collect()
+/// Returns the presets for a slowdown, as percentages of the normal time.
+fn slowdowns() -> impl Iterator<Item = (u32, String)> {
+    let slower = [2, 10, 100].map(|factor| (factor * 100, tr!("{factor} times as slow")));
+    or_default(slower).map(|(percent, label)| (percent.unwrap_or(100), label))
 }
 
-/// Returns entries that change a clock's offset without opening a form.
-fn skew_entries(view: &NodeView) -> Vec<Entry> {
-    let skew = |label, offset| Entry::action(label, Icon::Clock, Action::Skew(view.node, offset));
-    let mut entries = vec![
-        skew(tr!("Skew clock +5 s"), view.offset.saturating_add(SKEW_STEP_US)),
-        skew(tr!("Skew clock −5 s"), view.offset.saturating_sub(SKEW_STEP_US)),
-    ];
-    entries.extend((view.offset != 0).then(|| skew(tr!("Reset clock"), 0)));
-    entries
+/// Returns the entry that lets the node's next timer run out. No palette can list that, so it takes an unrestricted one.
+fn timeout_entry(view: &NodeView, context: MenuContext<'_>) -> Option<Entry> {
+    let timer = faultline_course::moves::timers(context.world?)
+        .into_iter()
+        .filter(|it| it.node == view.node)
+        .min()?;
+    let action = Action::Fire(view.node, timer.id);
+    (context.config.palette.is_none() && view.status == Status::Up)
+        .then(|| Entry::action(tr!("Time out"), Icon::Delay, action).under(tr!("Let a timer run out")))
 }
 
 fn clock_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
-    let node = view.node;
-    let mut entries = vec![];
-    if context.allows(Verb::Jump) {
-        entries.push(Entry::form(tr!("Jump clock…"), Icon::Forward, Form::Jump(node)));
+    let (node, mut entries) = (view.node, vec![]);
+    let settings =
+        [(Verb::Drift, tr!("Rate"), ClockSetting::Rate), (Verb::Skew, tr!("Offset"), ClockSetting::Offset)];
+    for (_, label, setting) in settings.into_iter().filter(|(verb, ..)| context.allows(*verb)) {
+        let stops = setting.stops(&ClockUse::default());
+        entries.push(Entry::presets(label, Icon::Clock, stops, |value| vec![setting.action(node, value)]));
     }
-    let is_running = |status| matches!(status, Status::Up | Status::Busy);
-    let has_reference = context.view.nodes.iter().any(|other| other.node != node && is_running(other.status));
-    if context.allows(Verb::SyncClock) && has_reference && is_running(view.status) {
-        entries.push(Entry::form(tr!("Synchronize clock…"), Icon::Clock, Form::SyncClock(node)));
+    if context.allows(Verb::Jump) {
+        entries.push(Entry::action(tr!("Jump 5 s forward"), Icon::Forward, Action::JumpClock(node, JUMP_US)));
+        entries.push(Entry::action(tr!("Jump 5 s back"), Icon::Back, Action::JumpClock(node, -JUMP_US)));
+    }
+    let is_running = |node: &NodeView| matches!(node.status, Status::Up | Status::Busy);
+    let is_reference = |other: &&NodeView| {
+        other.node != node
+            && is_running(other)
+            && context.world.is_some_and(|it| it.has_link(node, other.node))
+    };
+    if let Some(reference) = context.view.nodes.iter().find(is_reference).filter(|_| is_running(view)) {
+        let name = context.names.of(&reference.id);
+        let corrections = [
+            (Correction::Step, tr!("Step to {name}’s time")),
+            (Correction::Slew, tr!("Slew to {name}’s time")),
+        ];
+        for (correction, label) in corrections {
+            let action = Action::SyncClock(node, reference.node, correction);
+            entries.extend(entry_if_supported(&label, Icon::Clock, action, context));
+        }
     }
     entries
 }
@@ -122,10 +138,14 @@ fn disk_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
         entries.push(Entry::action(tr!("Crash, keep unsynced writes"), Icon::Crash, Action::Kill(node)));
     }
     if context.allows(Verb::Disk) {
-        entries.push(Entry::form(tr!("Disk latency…"), Icon::Delay, Form::DiskLatency(node)));
+        entries.push(Entry::presets(tr!("Disk latency"), Icon::Delay, or_default(delays()), |it| {
+            vec![Action::DiskLatency(node, it)]
+        }));
         // Probe with an arbitrary factor (200%). It is rejected if the disk has zero write latency.
         if context.can_apply(&Action::DiskSlow(node, 200)) {
-            entries.push(Entry::form(tr!("Slow the disk…"), Icon::Slow, Form::DiskSlow(node)));
+            entries.push(Entry::presets(tr!("Slow the disk"), Icon::Slow, slowdowns(), |it| {
+                vec![Action::DiskSlow(node, it)]
+            }));
         }
         let label = if view.disk_full { tr!("Free the disk") } else { tr!("Fill the disk") };
         entries.push(Entry::action(label, Icon::Disk, Action::DiskFull(node, !view.disk_full)));
@@ -138,7 +158,7 @@ fn disk_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
 fn submenu(label: &str, icon: Icon, mut items: Vec<Entry>) -> Option<Entry> {
     match items.len() {
         0 | 1 => items.pop(),
-        _ => Some(Entry::new(label, icon, MenuAction::OpenSubmenu(items))),
+        _ => Some(Entry::submenu(label, icon, items)),
     }
 }
 
