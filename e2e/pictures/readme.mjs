@@ -12,7 +12,6 @@ const outputDir = join(root, 'docs/images');
 const ORIGIN = 'http://faultline.invalid/';
 const FRAME_MS = 80;
 const MAX_FRAMES = 400;
-const SWIPE_FRAMES = 12;
 
 const browser = await chromium.launch({ executablePath: process.env.FAULTLINE_CHROME, args: ['--disable-gpu'] });
 
@@ -66,59 +65,43 @@ function showPointer() {
   const tip = document.body.appendChild(document.createElement('div'));
   tip.style.cssText = `position: fixed; z-index: 99; left: -99px; width: 34px; height: 34px; translate: -50% -50%;
     pointer-events: none; border: 3px solid white; border-radius: 50%; background: #1c223399`;
-  addEventListener('pointermove', ({ x, y }) => Object.assign(tip.style, { left: `${x}px`, top: `${y}px` }), true);
+  addEventListener('pointermove', ({ x, y }) => Object.assign(tip.style, { left: `${x || -99}px`, top: `${y}px` }), true);
 }
 
-/** Records a swipe that cuts off the leader in Raft's playground, and the election that follows. */
+/** Records Raft's sandbox: a write, a partition that cuts off the leader, and the election that follows. */
 async function capturePartition() {
-  const step = (await readSteps('raft-elections')).findIndex((step) => step.playground) + 1;
-  const page = await open(`lesson/raft-elections/?step=${step}`, { width: 1280, height: 720 });
+  const page = await open('sandbox/raft/', { width: 1280, height: 640 });
   await page.evaluate(showPointer);
-  const clip = await page.locator('.stage-field').boundingBox();
   const leaders = () => page.evaluate(() => faultline.view().nodes.filter((node) => node.role === 'leader').map((node) => node.id));
   const screenshots = [];
   const record = async () => {
     if (screenshots.length === MAX_FRAMES) throw new Error('no new leader was elected');
     await page.clock.runFor(FRAME_MS);
     // CSS animations follow the real clock, so they would flicker.
-    screenshots.push(await page.screenshot({ clip, animations: 'disabled' }));
+    screenshots.push(await page.screenshot({ animations: 'disabled' }));
   };
   const recordFor = async (ms) => {
     for (let elapsed = 0; elapsed < ms; elapsed += FRAME_MS) await record();
   };
 
-  while ((await leaders()).length === 0) await page.clock.runFor(500);
-  await recordFor(1200);
+  const tap = async (name) => {
+    const { x, y, width, height } = await page.getByRole('button', { name }).first().boundingBox();
+    await page.mouse.move(x + width / 2, y + height / 2);
+    await recordFor(500);
+    await page.mouse.down();
+    await page.mouse.up();
+    await recordFor(300);
+    await page.mouse.move(0, 0);
+  };
+
   const [leader] = await leaders();
-  const [from, to] = await swipeAround(page, leader, clip);
-  await page.mouse.move(from.x, from.y);
-  await page.mouse.down();
-  for (let frame = 0; frame <= SWIPE_FRAMES; frame++) {
-    const along = (axis) => from[axis] + ((to[axis] - from[axis]) * frame) / SWIPE_FRAMES;
-    await page.mouse.move(along('x'), along('y'));
-    await record();
-  }
-  await page.mouse.up();
-  await page.mouse.move(0, 0);
+  await tap('Add item');
+  await recordFor(4000);
+  await tap('Partition');
+  await tap(new RegExp(`^${leader},`));
   while ((await leaders()).every((id) => id === leader)) await record();
   await recordFor(3500);
   await writeFile(join(outputDir, 'partition.gif'), encodeGif(screenshots));
-}
-
-/** Returns the ends of a vertical or horizontal swipe that cuts `node` off from the other servers. */
-async function swipeAround(page, node, field) {
-  const centers = await page.locator('.picture .node').evaluateAll((nodes) => nodes.map((element) => {
-    const { x, y, width, height } = element.getBoundingClientRect();
-    return { id: element.ariaLabel.split(',')[0], x: x + width / 2, y: y + height / 2 };
-  }));
-  const splits = ['x', 'y'].flatMap((axis) => [1, -1].map((sign) => {
-    const sorted = centers.filter(({ id }) => id.startsWith('S')).toSorted((a, b) => sign * (a[axis] - b[axis]));
-    const isMinority = sorted[0].id === node;
-    return { axis, at: (sorted[0][axis] + sorted[1][axis]) / 2, gap: isMinority ? Math.abs(sorted[0][axis] - sorted[1][axis]) : 0 };
-  }));
-  const [{ axis, at }] = splits.toSorted((a, b) => b.gap - a.gap);
-  const ends = [0.03, 0.97];
-  return ends.map((end) => (axis === 'x' ? { x: at, y: field.y + field.height * end } : { x: field.x + field.width * end, y: at }));
 }
 
 /** Captures the first prediction of the lesson on retries at its outcome. */

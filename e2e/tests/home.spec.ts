@@ -48,22 +48,20 @@ test('a path is found by search, and decides the next lesson @desktop @phone', a
   await expect(page.getByText(/1 of \d+ done/)).toBeInViewport();
 });
 
-test('the live cluster has handles and a verdict @desktop @phone', { tag: '@core' }, async ({ page, player }) => {
+test('the live cluster has three tools and a verdict @desktop @phone', { tag: '@core' }, async ({ page, player }) => {
   await player.openHome();
-  await expect(player.outcome).toContainText('Crash the leader');
-  await server(page, /^S1, leader/).click();
-  await expect(page.getByRole('menu'), 'a leader has only one action').toHaveCount(0);
-  await expect(player.outcome).toContainText(/S[23] leads/);
-  await expect(player.liveRegion.filter({ hasText: /^S[23] leads/ })).toHaveCount(1);
+  await expect(page.getByText('The server with the crown is the leader')).toBeVisible();
+  await expect(server(page, /^S1, leader/)).toBeVisible();
+  await player.handle('Crash S1').click();
+  await expect(player.outcome).toContainText(/S[23] is the leader/);
+  await expect(player.liveRegion.filter({ hasText: /^S[23] is the leader/ })).toHaveCount(1);
 
-  await player.handle('Partition').click();
-  await player.node('S2').press('Enter');
-  await player.handle('Partition').click();
-  await expect(player.outcome).toContainText('No majority');
-  await player.handle('Heal').click();
-  await player.handle('Restart S1').click();
-  await expect(player.handle('Time out S1')).toBeVisible();
-  await expect(player.outcome).toContainText(/S\d leads/);
+  await player.tool('Skew clock').click();
+  await player.stage.getByRole('slider', { name: 'Clock of S2' }).click();
+  await expect(player.stage).toContainText('×2');
+  await player.tool('Drop packet').click();
+  await expect(player.handle(/^Drop /).first()).toBeVisible();
+  await player.handle('Restart S1').press('Enter');
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
 });
@@ -84,7 +82,7 @@ test('with reduced motion, the cluster only runs until it has reacted to a tap',
   const play = page.getByRole('button', { name: 'Play', exact: true });
   await expect(play).toBeVisible();
   await player.handle('Crash S1').click();
-  await expect(player.outcome).toContainText(/S[23] leads/);
+  await expect(player.outcome).toContainText(/S[23] is the leader/);
   await expect(play).toBeVisible();
 });
 

@@ -1,27 +1,31 @@
-//! The live demo on the home page: a Raft cluster that keeps Ana's grocery list, with the same handles as a playground.
+//! The live demo on the home page: a Raft cluster that keeps Ana's grocery list, with three of the sandbox's tools.
 
 use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, ScenarioError};
-use faultline_course::{ClientRequest, Labels, Rules};
+use faultline_course::Labels;
 use faultline_model::{Body, Duration, Hue, NodeId, SystemVerdict, Time};
+use faultline_player::tools::Tool;
+use faultline_player::{Input, Touch};
 use faultline_scene::{
-    Arrangement, Banner, Casting, Clocks, Overlay, Part, Requirements, ScreenSpec, Staging, Tone, describe,
-    fetch_screens,
+    Arrangement, Banner, Casting, Gesture, Handle, Overlay, Part, Requirements, ScreenSpec, Staging, Tone,
+    describe, fetch_screens,
 };
-use faultline_sim::{Action, Scenario, Timeline, system_verdict};
+use faultline_sim::{Action, AnyWorld, Scenario, Timeline, system_verdict};
 
 use crate::session::{
     self, Flow, Speed, use_controller, use_editor, use_playback, use_run, use_stage_effects, use_stage_setup,
     use_view_mode,
 };
-use crate::stage::{FreePlay, Stage};
+use crate::stage::{ClockUse, Stage, ToolButton, Tools};
 use crate::ui::widgets::{Icon, LazyPane, PaneFuture, lazy_from};
 use crate::ui::*;
 
 const PROTOCOL: &str = "raft";
 /// A seed with which [`FIRST_LEADER`], the server at the top, wins the first election.
 const SEED: u64 = 1;
+/// The tools that the headline names, in its order.
+const TOOLS: [Tool; 3] = [Tool::Drop, Tool::Skew, Tool::Crash];
 const FIRST_LEADER: NodeId = NodeId(0);
 const CLIENT: NodeId = NodeId(3);
 /// The items that Ana adds, in turn. The first is already saved when the demo opens.
@@ -76,16 +80,30 @@ fn is_saving(timeline: &Timeline) -> bool {
 }
 
 /// Returns the button on Ana's screen.
-fn requests(timeline: &Timeline) -> Vec<ClientRequest> {
-    let client = timeline.world().cast().name(CLIENT);
-    vec![ClientRequest {
-        by: client.to_owned(),
-        at: client.to_owned(),
-        label: tr!("Add item").to_owned(),
-        run: next_operation(timeline),
-        times: Rules::UNLIMITED,
-        ..ClientRequest::default()
-    }]
+fn add_button() -> Handle {
+    Handle { text: tr!("Add item").to_owned(), ..Handle::new(Gesture::Request(CLIENT, 0)) }
+}
+
+/// Returns an experiment to try with a tool, for someone who has never heard of Raft.
+fn caption(tool: Tool) -> &'static str {
+    match tool {
+        Tool::Drop => tr!("Add an item, and tap an ✕ to lose a message. Is the item still saved?"),
+        Tool::Skew => {
+            tr!("Tap a follower’s clock twice to speed it up. It will give up on the leader too soon.")
+        }
+        _ => tr!("The server with the crown is the leader. Crash it, and watch the others elect a new one."),
+    }
+}
+
+/// Returns the protocol's verdict, in words that do without terms and commits.
+fn plain_verdict(world: &dyn AnyWorld) -> SystemVerdict {
+    let mut verdict = system_verdict(world);
+    let view = world.stage_view();
+    let leader = view.nodes.iter().filter(|node| node.is_leader).max_by_key(|node| node.epoch);
+    if let Some(leader) = leader.filter(|_| verdict.tone == Tone::Good) {
+        verdict.text = tr!("{server} is the leader, so Ana can save items", server = leader.id);
+    }
+    verdict
 }
 
 /// Returns labels that leave out logs and terms.
@@ -105,7 +123,7 @@ fn labels() -> Labels {
 }
 
 /// Returns the staging. It rehearses a write and a failover to reserve room, so that the servers never move.
-fn staging(play: FreePlay) -> Result<Staging, ScenarioError> {
+fn staging() -> Result<Staging, ScenarioError> {
     let server = Part { shows: Some(vec![]), ..Part::default() };
     let ana = Part {
         drawing: Some(Body::Ana),
@@ -115,17 +133,14 @@ fn staging(play: FreePlay) -> Result<Staging, ScenarioError> {
         ..server.clone()
     };
     let parts = vec![("server".to_owned(), server), ("client".to_owned(), ana)];
-    let casting = Casting { parts, clocks: Clocks::Hidden, ..Casting::default() };
+    let casting = Casting { parts, has_tools: true, ..Casting::default() };
     let (mut timeline, mut requirements) = (start()?, Requirements::default());
     add_item(&mut timeline);
     for event in 0..WRITE_EVENTS + REHEARSED_EVENTS {
         let mut view = timeline.view();
         labels().apply(&mut view);
-        let overlay = Overlay {
-            banner: Some(Banner::default()),
-            handles: play.handles(&timeline),
-            ..Overlay::default()
-        };
+        let overlay =
+            Overlay { banner: Some(Banner::default()), handles: vec![add_button()], ..Overlay::default() };
         requirements.include(&describe(&view, Some(timeline.world()), &casting, &overlay));
         if event == WRITE_EVENTS {
             // Crashing a running node can't fail.
@@ -157,8 +172,9 @@ fn render_stage() -> View {
     session::provide();
     let (run, playback, editor) = (use_run(), use_playback(), use_editor());
     let (mode, setup, effects) = (use_view_mode(), use_stage_setup(), use_stage_effects());
-    let play = FreePlay::new(|timer| timer.eq_ignore_ascii_case("election")).with_requests(requests);
-    let (timeline, staging) = match start().and_then(|timeline| Ok((timeline, staging(play)?))) {
+    let tools = Tools::provide(Signal::stored(ClockUse::default()));
+    tools.choose(Some(Tool::Crash));
+    let (timeline, staging) = match start().and_then(|timeline| Ok((timeline, staging()?))) {
         Ok(demo) => demo,
         Err(error) => return view! { <p class="lazy" role="alert">{error.to_string()}</p> },
     };
@@ -168,26 +184,36 @@ fn render_stage() -> View {
     editor.open(timeline);
     setup.set_staging(staging);
     let on_input = move |input| {
-        play.handle(&input);
+        if let Input::Touch(Touch::Use(_)) = input
+            && let Some(operation) = untrack(|| run.with_timeline(next_operation))
+        {
+            editor.act_or_warn(Action::Invoke(CLIENT, operation));
+        }
         Flow::Continue
     };
-    use_controller().attach(on_input, move |target| play.tap(target));
+    use_controller().attach(on_input, |_| false);
     session::start_clock();
 
     let move_count = Memo::new(move |_| {
         run.with_timeline(|it| it.interventions().len().saturating_sub(opening_moves)).unwrap_or(0)
     });
+    effect(move |_| {
+        if move_count.get() > 0 {
+            playback.play();
+        }
+    });
     let verdict = Memo::new(move |_| {
-        run.with_timeline(|it| system_verdict(it.world())).filter(|_| move_count.get() > 0)
+        run.with_timeline(|it| plain_verdict(it.world())).filter(|_| move_count.get() > 0)
     });
     effect(move |_| {
         let invitation =
-            || SystemVerdict::new(Tone::Neutral, tr!("This is live Raft. Crash the leader!"), &[]);
+            || SystemVerdict::new(Tone::Neutral, tr!("Three servers keep copies of Ana’s list"), &[]);
         let SystemVerdict { tone, text, nodes } = verdict.get().unwrap_or_else(invitation);
         let overlay = Overlay {
             banner: Some(Banner { tone, text, ..Banner::default() }),
             outlines: nodes.into_iter().map(|node| (node, tone)).collect(),
-            ..play.overlay()
+            handles: vec![add_button()],
+            ..Overlay::default()
         };
         setup.update_staging(|staging| staging.overlay = overlay);
     });
@@ -215,7 +241,11 @@ fn render_stage() -> View {
     let announcement =
         move || effects.remark().map(|it| it.text.clone()).or_else(|| Some(verdict.get()?.text));
     view! {
-        <Stage bar=false/>
+        <Stage/>
+        <p class="live-caption" role="status">{move || tools.chosen().map(caption)}</p>
+        <div class="live-tools" role="toolbar" aria-label=tr!("Faults")>
+            {TOOLS.into_iter().map(|tool| view! { <ToolButton tool toggles=false/> }).collect_view()}
+        </div>
         <button type="button" class="btn square quiet live-toggle" aria-label=label title=label on:click=move |_| playback.toggle()>
             {move || if playback.is_playing() { Icon::Pause } else { Icon::Play }.view()}
         </button>
