@@ -113,7 +113,7 @@ impl Engine {
         let mut in_flight = before.stage_view().in_flight.into_iter();
         if let Some(message) = in_flight.find(|message| Some(message.msg_id) == event.msg_id) {
             let progress = flight_fraction(&message, event.at.0 as f64);
-            self.lost_messages.push(LostMessage { event: cursor, at: event.at, message, progress, loss });
+            self.lost_messages.push(LostMessage { event: cursor, message, progress, loss });
         }
     }
 }

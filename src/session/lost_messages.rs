@@ -1,6 +1,5 @@
 //! Recently lost messages, which the stage marks briefly.
 
-use faultline_model::Time;
 use faultline_sim::{InFlightMessage, Loss};
 
 /// A lost message and the point at which it was lost.
@@ -8,7 +7,6 @@ use faultline_sim::{InFlightMessage, Loss};
 pub struct LostMessage {
     /// The 1-based number of the event that lost the message.
     pub event: u32,
-    pub at: Time,
     /// The message just before it was lost.
     pub message: InFlightMessage,
     /// The fraction of the path covered, from 0 at the sender to 1 at the receiver.
@@ -18,14 +16,6 @@ pub struct LostMessage {
 
 /// The fraction of its path at which a held message waits.
 pub const HELD_PROGRESS: f64 = 0.44;
-
-impl LostMessage {
-    /// Returns the time scale for fading the marker, in microseconds: the message's time in flight, but at
-    /// least 2 ms.
-    pub fn fade_scale(&self) -> f64 {
-        (self.at.since(self.message.sent_at).0 as f64).max(2_000.0)
-    }
-}
 
 /// Returns the fraction of its path that a message has covered at `time_us`.
 ///

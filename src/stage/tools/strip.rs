@@ -72,10 +72,10 @@ fn ClockOptions() -> impl IntoView {
     let tools = expect_context::<Tools>();
     let machines = Memo::new(move |_| {
         let names = tools.run.names();
-        let list = tools.with_toolbox(|it| {
+        let list: Option<Vec<(NodeId, String)>> = tools.with_toolbox(|it| {
             it.machines().map(|node| (node.node, names.of(&node.id).to_owned())).collect()
         });
-        list.unwrap_or(Vec::<(NodeId, String)>::new())
+        list.unwrap_or_default()
     });
     let owner = Memo::new(move |_| {
         let (machines, chosen) = (machines.read(), tools.clock_owner.get());
