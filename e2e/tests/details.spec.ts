@@ -90,7 +90,7 @@ for (const restriction of ['hide', 'lock']) {
     await openStep(player, 'raft-elections', 'playground', `&${restriction}=faults`);
     await toggleDetails(player, true);
     const digest = await player.digest();
-    await expect(player.handle(/^Crash /)).toHaveCount(0);
+    await expect(page.getByRole('button', { name: /^Crash /, disabled: false })).toHaveCount(0);
     for (const key of ['c', 'Enter', 'Shift+Enter']) await player.node('S1').press(key);
     await expect(player.menuItem('Crash').or(player.button('Crash'))).toHaveCount(0);
     await page.keyboard.press('Escape');

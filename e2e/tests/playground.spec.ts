@@ -10,6 +10,7 @@ test('a sandbox opens running, and tells who wins once the leader has crashed', 
   await player.ready();
   const { event } = await player.view();
   await expect.poll(async () => (await player.view()).event).toBeGreaterThan(event);
+  await player.tool('Crash server').click();
   await button(page, 'Crash S1').click();
   await expect(player.caption).toContainText(/S[2-5] wins a majority of the votes/, { timeout: 30_000 });
   await player.button('Dares 1/3').click();
@@ -63,7 +64,7 @@ test('a change to the number of servers can be undone', { tag: '@core' }, async 
   await player.act({ crash: 'S3' });
   const digest = await player.digest();
   await button(page, 'More servers').click();
-  await expect(button(page, 'Crash S6')).toBeVisible();
+  await expect(player.node('S6')).toBeVisible();
   await expect(player.button(/^Dares/)).toHaveCount(0);
   await button(page, 'Undo').click();
   await expect(button(page, 'Restart S3')).toBeVisible();

@@ -58,9 +58,6 @@ pub fn load(slug: String, url: PageUrl, render: impl Fn(Sandbox) -> View + Clone
             for situation in &definition.situations {
                 lesson::fetch_code(situation, LessonPart::Steps).await?;
             }
-            if let Some(kind) = info.figure {
-                faultline_scene::fetch_figure(kind).await.map_err(|error| error.to_string())?;
-            }
             let restored = RefCell::new(saved_run::restore(navigator, playback, editor).await);
             let pane = move || render(start(definition.clone(), &info, restored.take(), &url));
             Ok(Rc::new(move || untrack(&pane)) as LazyPane)

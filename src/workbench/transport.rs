@@ -2,6 +2,8 @@
 
 mod tree;
 
+use std::ops::Range;
+
 use faultline_model::{SortedSet, Time, format};
 use faultline_sim::{Action, Timeline};
 
@@ -66,7 +68,8 @@ pub fn Rail() -> impl IntoView {
     let marks = Memo::new(move |_| {
         // A fault that is still to come could give away the answer to an open question.
         let last = if setup.config().refusal.is_some() { run.cursor() } else { run.len() };
-        run.with_timeline(|timeline| fault_events(timeline, last)).unwrap_or_default()
+        run.with_timeline(|timeline| fault_events(timeline, run.start_cursor().max(run.start())..last))
+            .unwrap_or_default()
     });
     // The events at which this branch forked from another, or another forked from it.
     let forks = Memo::new(move |_| {
@@ -119,14 +122,13 @@ pub fn Rail() -> impl IntoView {
     }
 }
 
-/// Returns the event numbers of this branch's faults up to `last`, except for forgotten ones.
-fn fault_events(timeline: &Timeline, last: u32) -> Vec<u32> {
+/// Returns the event numbers of this branch's faults that were injected at the given positions.
+fn fault_events(timeline: &Timeline, positions: Range<u32>) -> Vec<u32> {
     let is_routine = |action: &Action| {
         matches!(action, Action::Invoke(..) | Action::Deliver(_) | Action::Sync(_) | Action::ProcessNext(_))
     };
-    let remembered =
-        timeline.interventions().iter().filter(|it| (timeline.start()..last).contains(&it.after));
-    remembered.filter(|it| !is_routine(&it.action)).map(|it| it.after + 1).collect()
+    let interventions = timeline.interventions().iter().filter(|it| positions.contains(&it.after));
+    interventions.filter(|it| !is_routine(&it.action)).map(|it| it.after + 1).collect()
 }
 
 /// The displayed time and, for a moment, the idle time that playback has skipped.

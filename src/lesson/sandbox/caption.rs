@@ -7,6 +7,7 @@ use faultline_player::sandbox::broken_assumptions;
 use faultline_sim::Timeline;
 
 use super::Sandbox;
+use crate::session::CurrentRun;
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
@@ -17,7 +18,8 @@ const READING_MS: f64 = 1_500.0;
 #[derive(Clone, Default, PartialEq)]
 struct Caption {
     sentences: Vec<String>,
-    broken_assumptions: Vec<String>,
+    /// The most serious of the assumptions that the run has broken.
+    broken_assumption: Option<String>,
     revision: u64,
     /// The number of the learner's interventions.
     moves: usize,
@@ -27,7 +29,7 @@ struct Caption {
 pub fn view(sandbox: Sandbox) -> View {
     let caption = follow_run(sandbox);
     let sentences = Memo::new(move |_| caption.read().sentences.clone());
-    let broken = Memo::new(move |_| caption.read().broken_assumptions.join(" "));
+    let broken = Memo::new(move |_| caption.read().broken_assumption.clone());
     let headline = Memo::new(move |_| sentences.read().first().cloned());
     effect(move |_| headline.get().filter(|_| untrack(|| sandbox.playback.is_playing())).map(announce));
     let text = move || match &sentences.read()[..] {
@@ -46,11 +48,11 @@ pub fn view(sandbox: Sandbox) -> View {
         )
     };
     view! {
-        <div class="sandbox-caption">
+        <div class="sandbox-caption" class:warns=move || broken.read().is_some()>
             // Focusing it unfolds a text that is too long for its box.
             <section aria-label=tr!("Caption") tabindex="0">
                 {demonstration}
-                <p class="broken-assumption" hidden=move || broken.read().is_empty()>{broken}</p>
+                {move || broken.get().map(|text| view! { <p class="broken-assumption">{text}</p> })}
                 {text}
             </section>
         </div>
@@ -79,11 +81,19 @@ fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
                 Some(event) => vec![event.text],
                 None => sentences(timeline, &run.names(), run.start_cursor()),
             },
-            broken_assumptions: broken_assumptions(&sandbox.definition.read_value(), timeline),
+            broken_assumption: broken_assumptions(&sandbox.definition.read_value(), timeline)
+                .into_iter()
+                .next(),
             revision,
             moves,
             written_at_ms: now_ms,
         };
+        // Details keeps its introduction until the copy differs from the step's run, or while a question is open.
+        let digest = |run: CurrentRun| run.with_timeline(Timeline::digest);
+        let is_untouched = sandbox.step.is_some_and(|step| digest(step.player.run) == digest(run));
+        if is_untouched || sandbox.player.refusal.get_value().is_some() {
+            return Caption::default();
+        }
         run.with_timeline(write).unwrap_or_default()
     })
 }
@@ -97,6 +107,6 @@ fn introduction(sandbox: Sandbox) -> String {
     }
     match sandbox.player.lesson().steps[0].prose.first() {
         Some(Block::Paragraph(line)) => plain_text(line),
-        _ => String::new(),
+        _ => sandbox.player.lesson().title.clone(),
     }
 }

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use faultline_catalog as catalog;
 use faultline_course::Lesson;
 use faultline_player::{AttemptInput, PlaygroundInput};
 
@@ -142,7 +143,7 @@ fn size(sandbox: Sandbox) -> Option<View> {
     }
     let is_locked = !sandbox.is_editable() || restrictions.disables(Feature::Details);
     let count = Memo::new(move |_| match sandbox.scenario.read().nodes {
-        0 => sandbox.run.metadata().map_or(0, |it| it.nodes as u16),
+        0 => catalog::describe(&sandbox.scenario.read().protocol).map_or(0, |it| it.nodes as u16),
         nodes => nodes,
     });
     let button = |label: &'static str, sign: &'static str, pick: fn(&[u16], u16) -> Option<&u16>| {
