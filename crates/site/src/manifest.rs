@@ -1,5 +1,6 @@
 //! The description of the pages from which `xtask/src/pages` writes their HTML documents.
 
+use faultline_course::sandbox::Sandbox;
 use faultline_course::{Lesson, LessonPart, SCREEN_CHUNK, figure_chunk, glossary};
 use faultline_model::text::escape;
 use serde::Serialize;
@@ -66,11 +67,14 @@ impl Entry {
 
 fn startup_chunks(page: &Page) -> Vec<String> {
     let json = page.data.iter().find(|(name, _)| name == "lesson.json");
-    let lesson: Option<Lesson> = json.and_then(|(_, json)| serde_json::from_slice(json).ok());
     let section = page.path.split_once('/').map_or("home", |(section, _)| section);
+    let lesson: Option<Lesson> = json.and_then(|(_, json)| match section {
+        "sandbox" => serde_json::from_slice::<Sandbox>(json).ok()?.situations.into_iter().next(),
+        _ => serde_json::from_slice(json).ok(),
+    });
     let mut names = vec![section];
     names.extend(page.protocol.as_deref());
-    names.extend((section == "sandbox").then_some("extras"));
+    names.extend(["extras", "panes"].into_iter().filter(|_| section == "sandbox"));
     if let Some(lesson) = &lesson {
         names.extend(lesson.protocols(LessonPart::FirstStep));
         if let Some(kind) = lesson.figures(LessonPart::FirstStep).next() {
@@ -113,7 +117,7 @@ mod tests {
         assert_eq!(entry("", None).chunks, ["home"]);
         assert_eq!(chunks("sandbox/"), [""; 0]);
         assert_eq!(chunks("lesson/atomic-commit/"), ["lesson", "two_phase_commit"]);
-        assert_eq!(chunks("sandbox/two-phase-commit/"), ["sandbox", "two_phase_commit", "extras"]);
+        assert_eq!(chunks("sandbox/two-phase-commit/"), ["sandbox", "two_phase_commit", "extras", "panes"]);
     }
 
     #[test]

@@ -47,3 +47,11 @@ rules:
     - { id: write, text: "Send the write to all three replicas, and finish after two acks", safety: true }
   Both:
     - { id: count, text: "Count each replica once, and only its reply to this phase of this operation", safety: true }
+sandbox:
+  clocks: Versions are counters, not times. Clocks only decide when a client retries.
+  sizes: [3, 4, 5]
+  figures: { Operations: lanes }
+  about: Ana keeps raising a score. A reader takes the newest value from a majority, and writes it back before returning it.
+  situations:
+    - { title: An unfinished write, dare: early-read, until: invoke }
+    - { title: Reads without write-back, dare: go-back }

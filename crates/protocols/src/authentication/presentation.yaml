@@ -78,3 +78,9 @@ rules:
       text: The bank accepts that nonce once, and logs in only the user that it was locked for
       cites: [log-in]
       safety: true
+sandbox:
+  clocks: "Clocks are used for nothing: nonces, not timestamps, show that a message is fresh."
+  figures: { Messages: letters }
+  situations:
+    - { title: Eve in the middle, dare: caught, until: invoke Eve send Ana }
+    - { title: An order to replay, dare: renumber, until: invoke Eve renumber }

@@ -28,3 +28,10 @@ rules:
       cites: [lose-power]
       knob: racks
       choices: { AC|BE|DF: B and E, AC|AD|DF: A and D, AC|BD|DF: B and D, AC|CF|DF: C and F }
+sandbox:
+  clocks: Clocks only time the failures and repairs in this model, and measure the uptime.
+  figures: { Services: graph }
+  about: A shop needs three services, and each needs one of its two machines. Tap a fuse to blow it.
+  situations:
+    - { title: A blown fuse, dare: half-down }
+    - { title: A power cut during a repair, dare: bad-timing }

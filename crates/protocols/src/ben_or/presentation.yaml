@@ -16,3 +16,9 @@ rules:
       cites: [keep-estimate, flip-coin]
       knob: coin
       choices: { none: vote the same way again, random: flip a coin }
+sandbox:
+  clocks: "Clocks are used for nothing: Ben-Or has no timeouts, and a round ends when enough messages have arrived."
+  about: Three servers must agree on 0 or 1, but every round ties. Break the tie with a pause, or with a coin in Settings.
+  situations:
+    - { title: Flipping coins, dare: coin, until: run }
+    - { title: One server is paused, dare: without-s1, until: run until }

@@ -30,3 +30,10 @@ rules:
     - { id: slots, text: "Pick only the fastest few, and choose again at regular intervals", cites: [tit-for-tat], indent: true, when: { tit-for-tat: on } }
     - { id: gift, text: Serve one random peer for free, cites: [optimistic-unchoke], when: { optimistic-unchoke: on } }
     - { id: seed, text: "Once I have every piece, serve anyone", cites: [unchoke] }
+sandbox:
+  clocks: Clocks pace the announcements, the uploads and each choice of whom to serve. The time of day doesn’t matter.
+  figures: { Pieces: logs }
+  about: Peers download a file’s four pieces from the seed and from each other. Can they finish without the seed?
+  situations:
+    - { title: The seed goes offline, dare: no-seed, until: run until peers }
+    - { title: A free rider, dare: free-ride, until: run }

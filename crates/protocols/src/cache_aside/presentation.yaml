@@ -49,3 +49,10 @@ rules:
       knob: on-reject
       choices: { share: get its score, restart: start over, wait: wait for the next Set }
       safety: true
+sandbox:
+  clocks: Cached values don’t expire here, so no clock will ever remove a stale one.
+  figures: { Copies: logs }
+  about: The app reads a score from the cache, and refills it after a miss. Change the score, and drop the Delete.
+  situations:
+    - { title: A stale score in the cache, dare: poison }
+    - { title: A lost Delete, dare: beat-the-leases, until: run 3s }

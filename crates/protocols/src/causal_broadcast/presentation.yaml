@@ -12,3 +12,9 @@ rules:
       cites: [deliver-causal, deliver-unordered, deliver-fifo, deliver-counted]
       knob: delivery
       choices: { causal: after all that its sender had seen, fifo: after its sender’s earlier ones, counted: after as many as its sender had seen, none: as soon as it arrives }
+sandbox:
+  clocks: "Clocks are used for nothing: each message counts what its sender had seen, so the time makes no difference."
+  about: A phone holds back a message until it has shown everything that its sender had seen. Drop one of Cleo’s questions.
+  situations:
+    - { title: A delayed question, dare: pile-up }
+    - { title: An answer before its question, dare: answer-first }

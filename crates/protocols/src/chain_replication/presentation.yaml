@@ -59,3 +59,11 @@ rules:
       indent: true
       when: { reads: any }
       safety: true
+sandbox:
+  clocks: The master times its pings, so a fast clock there can remove healthy servers from the chain.
+  sizes: [2, 3, 4]
+  figures: { Logs: logs }
+  about: Each of Ana’s writes passes from head to tail. Bo reads the head, and Cleo the tail.
+  situations:
+    - { title: Reading an uncommitted write, dare: old-room }
+    - { title: The head and the tail crash, dare: last-server, until: run }

@@ -30,3 +30,10 @@ rules:
   When a node says that it’s before me:
     - { id: predecessor, text: "Make it my predecessor if I have none, or if it’s between that one and me", cites: [adopt-predecessor], safety: true }
     - { id: check-predecessor, text: "If it’s farther back, ping my predecessor, and forget that one if it’s silent", cites: [keep-predecessor, drop-predecessor] }
+sandbox:
+  clocks: Clocks pace the ring’s repairs and time each reply, so a fast one takes live neighbors for dead.
+  about: A key belongs to the next node clockwise, and lookups hop there along shortcuts. Crash some nodes, or restart N26.
+  situations:
+    - { title: A lookup without fingers, dare: long-way, until: run }
+    - { title: A node joins, dare: live-wrong-owner, until: run }
+    - { title: A broken ring, dare: live-break }

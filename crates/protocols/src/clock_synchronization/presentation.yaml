@@ -29,3 +29,12 @@ rules:
       knob: monotonic-stopwatch
       choices: { off: the wall clock, on: a counter that is never set }
     - { id: clamp, text: "If the result is negative, report zero", cites: [stop], when: { clamp-elapsed: on }, indent: true }
+sandbox:
+  clocks: "The time of day is what gets synchronized: the laptop copies the server’s clock, whether it’s right or wrong."
+  figures: { Round trips: lanes }
+  about: The laptop keeps asking for the time. Skew either clock, and wait for the next answer.
+  requests:
+    - { id: sync, by: Laptop, label: Sync, run: sync }
+  situations:
+    - { title: Unequal delays, dare: fool-it }
+    - { title: A late answer, dare: backward }

@@ -39,3 +39,10 @@ rules:
   To read a key:
     - { id: read, text: Ask _, cites: [route, serve], unless: { clients: "0" }, knob: replicas, choices: { "1": its server, other: any server with a copy } }
     - { id: miss, text: "A miss may mean that the key is moving, so update my ring from the reply", indent: true, unless: { clients: "0" } }
+sandbox:
+  clocks: A key’s place depends only on its hash. Clocks just pace the reads and the retries.
+  sizes: [5, 6, 7]
+  about: Each key has two copies, on the next two servers clockwise. Drag E around the ring, or crash a server.
+  situations:
+    - { title: Two servers are down, dare: two-down }
+    - { title: A server moves, dare: even-out, until: run }

@@ -56,3 +56,10 @@ rules:
       cites: [increment]
       safety: true
     - { id: present, text: An item is on the list if any of its tags isn’t crossed out, cites: [insert], safety: true }
+sandbox:
+  clocks: Merging never looks at the time. Clocks only decide when to resend.
+  figures: { Copies: logs }
+  about: Each phone edits its own copy of a list, and merges what the other sends. Partition them, edit, and heal.
+  situations:
+    - { title: Editing offline, dare: merge, until: heal }
+    - { title: An add races a remove, dare: milk-returns, until: run 5s }

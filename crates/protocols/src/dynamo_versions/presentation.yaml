@@ -41,3 +41,10 @@ rules:
       safety: true
     - { id: same-server, text: "If one server wrote both, the winner’s noted count must also reach the loser’s counter", when: { dots: on, conflicts: siblings }, indent: true, safety: true }
     - { id: both, text: "If neither wins, keep both", cites: [dots], when: { conflicts: siblings }, safety: true }
+sandbox:
+  clocks: Vector clocks count writes. The time of day only picks a counter to drop, or the winner if the latest write wins.
+  figures: { Versions: vectors }
+  about: Ana and Bo share a cart. Add an item for each at once, and compare the versions’ vector clocks.
+  situations:
+    - { title: Two siblings, dare: merge, until: invoke Ana add tea }
+    - { title: The latest write wins, dare: lose-a-write, until: run }

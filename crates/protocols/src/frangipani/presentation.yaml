@@ -88,3 +88,10 @@ rules:
       when: { fencing: on }
       safety: true
     - { id: once, text: "Apply each write only once, even if it’s resent", cites: [store], safety: true }
+sandbox:
+  clocks: Locks are leases, so a laptop whose clock is slower than the lock server’s can trust its cache for too long.
+  figures: { Files: locks }
+  about: Bo keeps reading an essay on a shared disk. Move it on Ana’s laptop, and crash the laptop halfway.
+  situations:
+    - { title: A crash during a move, dare: rescue, until: run until recovery }
+    - { title: The same crash without a log, dare: destroy, until: run until violated }

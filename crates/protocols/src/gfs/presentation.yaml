@@ -93,3 +93,11 @@ rules:
       knob: version-numbers
       choices: { off: every running replica, on: only replicas with that version }
       safety: true
+sandbox:
+  clocks: Clocks time the heartbeats, the primary’s lease, and how long a client remembers where a chunk is.
+  sizes: [3, 4, 5]
+  figures: { Copies: logs }
+  situations:
+    - { title: The master is down, dare: no-master, until: run 4s }
+    - { title: Two of three copies are gone, dare: outrun, until: crash S3 }
+    - { title: A stale replica returns, dare: outdated }

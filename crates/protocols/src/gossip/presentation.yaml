@@ -43,3 +43,23 @@ rules:
       choices: { nobody: after two days, majority: once most have seen it, all: once all have seen it }
       safety: true
     - { id: grace, text: "Also wait out a grace period, long enough for any older copy in flight to arrive", unless: { grace: 0s }, indent: true, safety: true }
+sandbox:
+  clocks: Clocks pace the rounds and stamp the updates, so an update from a clock that is behind can lose to an older one.
+  sizes: [4, 5, 6, 7, 8]
+  figures: { Spread: curve, Copies: logs }
+  title: An update spreads
+  about: Every round, each server that has the update tells a random peer. Try to keep it from reaching everyone.
+  requests:
+    - { id: update, by: S1, label: Update, run: write k1=$, values: [news, sale, party, storm] }
+  situations:
+    - title: A server is cut off
+      about: S5 has missed several updates. Heal the network, and it catches up.
+      dare: three-versions
+      until: heal
+    - title: A rumor that dies out
+      about: These servers stop telling once a peer already knows, so an update can miss someone.
+      dare: die-out
+    - title: Telling five at once
+      about: Each server tells five peers per round, which is fast but takes many more messages.
+      dare: two-rounds
+      until: run

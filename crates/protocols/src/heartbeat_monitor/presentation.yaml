@@ -19,3 +19,11 @@ rules:
     - { id: reply, text: "When asked, reply with a heartbeat", cites: [pong] }
     - { id: work, text: "Serve users, whatever the monitor thinks", cites: [write] }
     - { id: watch, text: Check on the other server in the same way, cites: [ping], when: { watch: all } }
+sandbox:
+  clocks: The monitor’s clock paces its pings and times the silence, so a fast one can take a slow reply for a crash.
+  about: A monitor keeps asking two servers if they’re up. Break something, and compare its view with the truth.
+  requests:
+    - { id: send, by: Bo, label: Send, run: write $, values: [Hi, Thanks, Bye] }
+  situations:
+    - { title: An unnoticed crash, dare: too-slow-to-notice }
+    - { title: The monitor is cut off, dare: blind-monitor }

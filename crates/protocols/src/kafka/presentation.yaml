@@ -100,3 +100,12 @@ rules:
       cites: [elect, fence]
       when: { broker-epochs: "on" }
       safety: true
+sandbox:
+  clocks: Clocks time the sessions, polls and retries, so a fast one can drop a healthy broker. Offsets order the records.
+  figures: { Logs: logs }
+  requests:
+    - { id: order, by: Shop, label: Order, run: produce $, values: [figs, salt, oats, kale] }
+  situations:
+    - { title: The leader crashes, dare: fail-over, until: run }
+    - { title: An acked order is lost, dare: lose-an-order }
+    - { title: An order ships twice, dare: ship-a-duplicate }

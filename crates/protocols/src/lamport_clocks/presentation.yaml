@@ -43,3 +43,10 @@ rules:
       cites: [receive-rule, ordered-channels]
       knob: ordered-channels
       choices: { on: in the order sent, off: as they arrive }
+sandbox:
+  clocks: "Clocks are used for nothing: Lamport clocks count events, so the time of day and its rate make no difference."
+  figures: { Events: events }
+  about: A shop and a bank count their events. Each message carries its sender’s count, and the receiver jumps past it.
+  situations:
+    - { title: One counter is far ahead, dare: jump, until: run until }
+    - { title: An effect before its cause, dare: before-its-cause }

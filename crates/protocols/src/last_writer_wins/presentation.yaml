@@ -42,3 +42,16 @@ rules:
       knob: tombstones
       choices: { "on": store it with its stamp, "off": forget the value and its stamp }
       safety: true
+sandbox:
+  clocks: Each write is stamped with its replica’s time of day, so a clock that is ahead can make an older write win.
+  figures: { Timestamps: stamps }
+  title: Clocks that agree
+  about: Ana and Bo pick a color, and the later timestamp wins. Set one clock ahead, and let them both pick again.
+  situations:
+    - title: A write from the future
+      about: Oslo’s clock is 15 seconds ahead, and Ana has just written. Pick blue for Bo.
+      dare: two-in-a-row
+      until: invoke C2
+    - title: A lost copy
+      about: Bo’s write never reached Oslo, and nothing resends it.
+      dare: disagree

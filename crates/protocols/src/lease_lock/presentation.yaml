@@ -57,3 +57,23 @@ rules:
       choices: { off: in memory, on: on disk }
       safety: true
     - { id: atomic, text: "Check the token and number, and save both with the write in one atomic step, before replying", cites: [accept-write], when: { fencing: on }, safety: true }
+sandbox:
+  clocks: The lock service and the holder each time the lease. If the service’s clock is faster, two workers can hold the lock.
+  figures: { Lease: locks }
+  title: Taking turns
+  about: Two workers take turns under a five-second lease. Speed up the lock’s clock, or pause the holder.
+  set: { retry: 1200ms }
+  requests:
+    - { id: save-a, by: A, label: Save, run: write $, values: [draft, edits, final] }
+    - { id: save-b, by: B, label: Save, run: write $, values: [draft, edits, final] }
+  situations:
+    - title: A paused holder
+      about: A’s lease ran out while it was paused, and it doesn’t know. Resume it.
+      dare: two-holders
+    - title: A fast lock service
+      about: The lock’s clock runs twice as fast, so it ends each lease before its holder does.
+      then: [drift Lock +1000000ppm, run until 2 holder]
+    - title: A late write without fencing
+      about: A’s old write is stuck in the network, and storage doesn’t check tokens. Tap it, and deliver it.
+      dare: overwrite
+      until: deliver

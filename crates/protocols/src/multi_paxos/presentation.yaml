@@ -46,3 +46,13 @@ rules:
     - { id: save, text: "Save my promise, my orders and their ballots to disk before replying or counting myself", safety: true }
     - { id: follow, text: "When the leader confirms a slot, use my copy only if it’s from that ballot, or else fetch it", safety: true }
     - { id: once, text: "Execute slots in order, and ignore a retry of an order that has already run", cites: [execute], safety: true }
+sandbox:
+  clocks: Clocks only drive heartbeats and timeouts, so a fast one can replace a healthy leader but can’t lose an order.
+  sizes: [3, 4, 5, 6, 7]
+  figures: { Logs: logs }
+  about: Ana keeps sending orders, and the leader gets each one chosen for a slot of the log. Crash it.
+  requests:
+    - { id: order, by: C1, label: Order, run: append $, values: [figs, salt, oats, kale] }
+  situations:
+    - { title: The leader crashes, dare: new-leader, until: run }
+    - { title: A leader in the minority, dare: two-leaders }

@@ -30,3 +30,10 @@ rules:
     - { id: ship, text: Ship after _, cites: [ship], knob: confirmations, choices: { "1": 1 confirmation, other: $ confirmations }, safety: true }
     - { id: count, text: "Count the payment’s block and those after it, in my current chain only", cites: [ship], indent: true, safety: true }
     - { id: once, text: "Record the shipment on disk, and never ship twice for one payment", cites: [ship], indent: true, safety: true }
+sandbox:
+  clocks: The longest chain wins, whatever the time. Here, a miner’s clock only sets how fast it finds blocks.
+  figures: { Chains: lanes }
+  about: Everyone follows the longest chain. Pay the shop, mine a secret chain that pays you instead, and publish it.
+  situations:
+    - { title: A fork, dare: fork, until: heal }
+    - { title: Your secret chain is ahead, dare: live-double-spend, until: invoke You publish }

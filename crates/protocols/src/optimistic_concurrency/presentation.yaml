@@ -76,3 +76,10 @@ rules:
       cites: [install]
       knob: check-writes
       choices: { off: over the old one, on: and raise the version }
+sandbox:
+  clocks: Versions are counters, not times. Clocks only decide when a client retries.
+  figures: { Accounts: locks }
+  about: Bo keeps depositing. A deposit starts over if the account is locked or has changed. Deposit for Ana too.
+  situations:
+    - { title: A conflict, dare: conflict, until: run 40ms }
+    - { title: A lost update, dare: lost-update }

@@ -56,3 +56,23 @@ rules:
       knob: saves
       choices: { both: your vote and promise, vote: your vote, promise: your promise }
       safety: true
+sandbox:
+  clocks: Paxos needs clocks only to decide when to retry. No clock can make it choose two values.
+  sizes: [3, 4, 5, 6, 7]
+  figures: { Votes: tally }
+  title: Nothing chosen yet
+  about: Ana and Bo both want @sky. Claim it for one, and then for the other. A choice is final, so reset to play again.
+  set: { thrifty: off }
+  situations:
+    - title: Dueling proposers
+      about: Each new ballot cancels the one before it. Keep retrying in time, and nothing is ever chosen.
+      dare: duel
+    - title: Bo comes too late
+      about: Ana has been chosen. Watch Bo find her vote, and propose her instead of himself.
+      dare: adopt
+      until: invoke P2
+      then: [invoke P2 propose Bo]
+    - title: Broken promises
+      about: These acceptors don’t keep their promises, and two ballots are under way.
+      dare: two-values
+      until: run 42ms

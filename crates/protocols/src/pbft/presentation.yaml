@@ -32,3 +32,12 @@ rules:
       choices: { "on": two matching replies, "off": the first reply }
       safety: true
     - { id: distinct, text: "They must answer this request, and come from f + 1 different servers", indent: true, cites: [accept-result], when: { matching-replies: "on" }, safety: true }
+sandbox:
+  clocks: Clocks only decide when to resend and when to suspect the primary. Agreement never depends on them.
+  figures: { Votes: tally }
+  about: Kim keeps buying tickets from servers that vote on every sale. Pick a traitor in Settings.
+  requests:
+    - { id: buy, by: Kim, label: Buy, run: submit $, values: [jazz, rock, folk] }
+  situations:
+    - { title: A lying primary, dare: fire-the-liar, until: run }
+    - { title: A quorum that is too small, dare: disagree }

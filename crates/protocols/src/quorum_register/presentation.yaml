@@ -33,3 +33,9 @@ rules:
   Replica:
     - { id: store, text: Replace my value only with a higher version, safety: true }
     - { id: durable, text: "Confirm a write only once that version, or a higher one, is on disk", safety: true }
+sandbox:
+  clocks: Versions are counters, not times. Clocks only decide when a client retries.
+  about: Ana’s writes wait for W replicas, and Bo’s reads wait for R. Crash some replicas, and have Bo read.
+  situations:
+    - { title: One crash blocks writes, dare: one-crash }
+    - { title: Quorums that don’t overlap, dare: old-code }

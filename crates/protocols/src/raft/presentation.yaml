@@ -129,3 +129,33 @@ rules:
     - { id: terms, text: "Adopt any higher term, as a follower. Reject requests and replies from lower terms", safety: true }
     - { id: durable, text: "Save my term, vote and log to disk before replying or counting myself", when: { persist-vote: "on" }, safety: true }
     - { id: apply, text: "Apply only committed entries, in order, and each client request only once" }
+sandbox:
+  clocks: Raft uses clocks only for timeouts and heartbeats, so a fast clock causes needless elections but can’t lose a write.
+  sizes: [3, 4, 5, 6, 7]
+  figures: { Logs: logs, Votes: tally }
+  title: A healthy cluster
+  about: Add an item to Ana’s list, and watch the leader copy it to every log. Then break something.
+  set: { pipelining: on, give-up: on, client-timeout: 1s, heartbeat: 120ms }
+  words:
+    messages: { ask: "{value}", append: "{value}", store: OK, refuse: "No", not leader: Not leader }
+  before: |
+    fire S1 election
+    run 50ms
+    invoke C1 write list=milk
+    run 70ms
+  requests:
+    - { id: add-item, by: C1, label: Add item, run: write list=$, values: [milk, eggs, tea, jam, rice, figs, salt, oats, kale, tuna] }
+  situations:
+    - title: A split vote
+      about: The leader has crashed, and S2 and S5 have two votes each. Random timeouts will break the tie.
+      then: [crash S1, run 20ms, fire S2 election, fire S5 election, deliver S2->S3 RequestVote, deliver S5->S4 RequestVote, run 17ms]
+    - title: A leader in the minority
+      about: S1 can’t commit Ana’s last item. Add another, heal the network, and watch S1’s log.
+      dare: two-leaders
+      until: run
+      then: [invoke C1 write list=eggs, run until 2 leader, run 20ms]
+    - title: Figure 8 of the paper
+      about: Slot 2 is on a majority, but isn’t committed. If S1 crashes and S5 wins, it can still be overwritten.
+      script: figure-8
+      until: "# (d)"
+      set: { clients: 1, latency: constant 10ms }

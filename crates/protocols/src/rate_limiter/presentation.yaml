@@ -49,3 +49,10 @@ rules:
       knob: fallback
       choices: { open: serve (fail open), closed: refuse (fail closed), local: use a full local bucket, split: use a smaller local bucket }
     - { id: share, text: Divide both the size and the refill rate by the number of servers, cites: [fall-back], indent: true, when: { scope: shared, fallback: split }, safety: true }
+sandbox:
+  clocks: The bucket refills by Redis’s clock, so a fast one lets too many requests through.
+  figures: { Tokens: limits }
+  about: Each picture costs Bo a token, and tokens drip into a bucket that Redis keeps in memory.
+  situations:
+    - { title: A burst of requests, dare: earn-a-token, until: run }
+    - { title: Failing open, dare: no-limit, until: run }

@@ -62,3 +62,11 @@ rules:
       knob: id-lifetime
       choices: { 0s: forever, other: for a limited time }
       safety: true
+sandbox:
+  clocks: Clocks time the phone’s retries, and how long the bank remembers a key if keys expire.
+  about: Ana keeps buying raffle tickets, each with a new key. Drop a reply, and see whether she pays twice.
+  requests:
+    - { id: pay, by: App, at: Phone, label: Pay, run: credit 1 }
+  situations:
+    - { title: A lost reply, dare: catch-a-duplicate, until: run 80ms }
+    - { title: Keys that expire too soon, dare: outlast-the-key, until: run 80ms }

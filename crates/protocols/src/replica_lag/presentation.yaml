@@ -58,3 +58,12 @@ rules:
       cites: [promote]
       safety: true
     - { id: lossy, text: "A failover loses whatever the new primary lacks, even if a token covers it", cites: [promote] }
+sandbox:
+  clocks: Clocks time the lag and the timeouts. Writes are ordered by their place in the log, not by the time.
+  sizes: [3, 4, 5]
+  figures: { Logs: logs }
+  about: Ana keeps posting photos to Oslo, and the replicas catch up three seconds later. Read from each.
+  situations:
+    - { title: A read goes back in time, dare: go-back-in-time }
+    - { title: Failover to a stale replica, dare: lose-three }
+    - { title: A synchronous replica is down, dare: block-the-primary }

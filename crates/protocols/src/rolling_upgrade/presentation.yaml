@@ -94,3 +94,9 @@ rules:
       text: "Log and number each install command, so that a server can ignore a late one"
       cites: [upgrade, roll-back]
       safety: true
+sandbox:
+  clocks: Clocks only time restarts and retries. Whether two versions can work together doesn’t depend on them.
+  figures: { Fields: logs }
+  situations:
+    - { title: The upgrade is complete, dare: contract }
+    - { title: A rollback too far, dare: too-far-back }

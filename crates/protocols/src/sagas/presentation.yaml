@@ -71,3 +71,12 @@ rules:
       choices: { ignore: just reply Done, defer: don’t reply until it does, record: refuse a late Charge }
       safety: true
     - { id: release, text: "Treat Release and Reserve just like Refund and Charge", safety: true }
+sandbox:
+  clocks: The orchestrator times each reply, so a fast clock there cancels orders that would have succeeded.
+  figures: { Steps: logs }
+  about: Ana keeps ordering lamps. If a service replies too late, the orchestrator undoes the order. Drop a reply.
+  requests:
+    - { id: order, by: Ana, label: Order, run: order }
+  situations:
+    - { title: A lost reply, dare: refund, until: run until saga }
+    - { title: A charge after its refund, dare: late-charge }

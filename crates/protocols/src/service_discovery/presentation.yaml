@@ -63,3 +63,9 @@ rules:
       safety: true
     - { id: drain, text: "Close my port, and finish every open request", when: { third: drain }, indent: true }
     - { id: stop, text: Then stop, cites: [stop] }
+sandbox:
+  clocks: Clocks time the registrations, Ana’s cache and a server’s wait to shut down, which a fast clock cuts short.
+  figures: { Addresses: locks }
+  situations:
+    - { title: The registry is down, dare: registry-outage, until: run }
+    - { title: S1 can’t reach the registry, dare: drop-a-healthy-server, until: run }

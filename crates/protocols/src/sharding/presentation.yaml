@@ -56,3 +56,10 @@ rules:
     - { id: save-move, text: Save the map and the current move to disk before sending either, cites: [start-move, publish], safety: true }
     - { id: publish, text: "Repeat Move until done, then switch owners", cites: [start-move, publish], safety: true }
     - { id: match, text: Accept “done” only with the current move’s number, cites: [publish], indent: true, safety: true }
+sandbox:
+  clocks: Clocks pace the load and time its deadlines and retries. The map alone decides who owns a shard.
+  figures: { Shards: logs }
+  about: Each server owns a range of names, and can take 10 writes per second. Move a range in Settings.
+  situations:
+    - { title: A shard on the move, dare: redirect, until: run }
+    - { title: A move to a crashed server, dare: stall }

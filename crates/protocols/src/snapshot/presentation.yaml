@@ -45,3 +45,10 @@ rules:
       safety: true
     - { id: once, text: Deliver every payment and marker exactly once, when: { ordered-channels: on }, safety: true }
     - { id: urgent, text: Keep payments in order but let markers pass, cites: [markers, receive, ordered-channels], when: { urgent-markers: on } }
+sandbox:
+  clocks: A snapshot needs no clock, because markers say when to record. Clocks only pace the payments here.
+  figures: { Events: events }
+  about: Two branches share €200 and keep paying each other. Take a snapshot while money is in flight.
+  situations:
+    - { title: Money in flight, dare: sixty-in-flight, until: run 2s }
+    - { title: A snapshot without markers, dare: vanish-live }

@@ -68,3 +68,9 @@ rules:
       safety: true
     - { id: lease, text: "Lead my shard under a lease, and stamp and promise only times within it", when: { lease-expiry: on }, safety: true }
     - { id: disjoint, text: "Start a new lease, even after a reboot, only once the old one has certainly ended", safety: true }
+sandbox:
+  clocks: Commits are stamped with the time of day. Their order is right only while every clock is within its error bound.
+  figures: { Timestamps: intervals }
+  situations:
+    - { title: No commit wait, dare: reverse }
+    - { title: Clocks beyond their bound, dare: break-the-bound, until: invoke }

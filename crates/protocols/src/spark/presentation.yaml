@@ -50,3 +50,14 @@ rules:
       when: { deduplicate: on }
       safety: true
     - { id: complete, text: "Finish a pass only once every partition has a result", cites: [finish-pass], safety: true }
+sandbox:
+  clocks: Clocks time the driver’s checks on its workers, and here also how long a task takes.
+  sizes: [2, 3, 4]
+  figures: { Lineage: graph }
+  cast: { driver: { hidden: false } }
+  layout: auto
+  requests:
+    - { id: run, by: Driver, label: Run, run: collect }
+  situations:
+    - { title: A worker crashes, dare: recompute, until: run until recovery }
+    - { title: A crash after a checkpoint, dare: from-checkpoint, until: run until recovery }

@@ -48,3 +48,10 @@ rules:
       knob: on-repeat
       choices: { ignore: ignore the duplicate, resend: send its old number, renumber: give it the next number }
       safety: true
+sandbox:
+  clocks: The order comes from sequence numbers, not times. Clocks only decide when to retry.
+  figures: { Logs: logs }
+  about: Deposits keep arriving at two replicas of one account. Oslo numbers them, so that both use the same order.
+  situations:
+    - { title: The sequencer is down, dare: stop-the-bank }
+    - { title: No agreed order, dare: diverge, until: run }

@@ -44,3 +44,9 @@ rules:
       choices: { alive: “alive”, suspect: “suspect”, latest: the last to arrive }
       safety: true
     - { id: faulty, text: "But “faulty” wins any tie, and only a higher “alive” undoes it", safety: true }
+sandbox:
+  clocks: Each server times its own pings and suspicions, so a fast clock suspects healthy peers.
+  sizes: [3, 4, 5, 6]
+  situations:
+    - { title: One broken link, dare: detour, until: run }
+    - { title: A suspect returns, dare: refute, until: run until 3 }

@@ -82,3 +82,20 @@ rules:
       when: { cooperative: on, wait-for-decision: on, commit-when-told: on }
       knob: peer-in-doubt
       choices: { wait: wait, abort: abort, commit: commit }
+sandbox:
+  clocks: Clocks only drive timeouts. A fast coordinator aborts sooner, but a bank that has voted yes must keep waiting.
+  figures: { Accounts: locks }
+  title: Two healthy banks
+  about: A transfer must happen at both banks or at neither. Send some money, and crash the coordinator after the votes.
+  situations:
+    - title: A crashed coordinator
+      about: Both banks have voted yes, so neither may decide alone. Restart the coordinator to unlock them.
+      dare: block
+    - title: Only one bank knows
+      about: The coordinator crashed after one bank heard the decision. Here, the banks may ask each other.
+      dare: ask-a-friend
+      until: run 220ms
+    - title: A bank that guesses
+      about: Bo’s bank has missed the abort, and it commits when in doubt. Watch the total.
+      dare: tear
+      until: run 70ms

@@ -48,3 +48,11 @@ rules:
     - { id: answer, text: Answer each message but the last, cites: [confirm, send-last], when: { mode: generals } }
     - { id: go, text: Go once you send or get the last one, cites: [send-last, attack], when: { mode: generals } }
     - { id: stay, text: "If you give up waiting, stay home", cites: [wait], when: { mode: generals } }
+sandbox:
+  clocks: The sender’s clock paces its texts and times each ack, so a fast one resends texts that weren’t lost.
+  about: Ana keeps texting Bo, and resends a text if its ack doesn’t come. Drop a text, or its ack.
+  requests:
+    - { id: send, by: Ana, label: Send, run: send $, values: [Hi, Thanks, Bye] }
+  situations:
+    - { title: "A lost ack, and no retries", dare: give-up, until: run 1500ms }
+    - { title: A text arrives twice, dare: twice }

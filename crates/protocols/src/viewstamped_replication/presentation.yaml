@@ -25,3 +25,13 @@ rules:
       choices: { "on": a majority’s newest log, "off": my own log }
     - { id: longest, text: Take the longest log to be the newest, indent: true, cites: [longest-log], when: { latest-view: "off" } }
     - { id: all, text: First wait for every server’s log, indent: true, cites: [compare-logs, latest-view], when: { all-logs: "on" } }
+sandbox:
+  clocks: Clocks only drive heartbeats and timeouts, so a fast one can replace a healthy leader but can’t lose an order.
+  sizes: [3, 4, 5, 6, 7]
+  figures: { Logs: logs }
+  about: The servers keep Ana’s orders in memory, and take turns as the primary. A crash erases a server’s log.
+  requests:
+    - { id: order, by: Ana, label: Order, run: append $, values: [figs, salt, oats, kale] }
+  situations:
+    - { title: The primary crashes, dare: third-primary, until: run }
+    - { title: A majority has restarted, dare: stuck }

@@ -57,3 +57,11 @@ rules:
     - { id: fifo, text: Run each client’s requests in the order sent, cites: [queue], safety: true }
     - { id: read, text: Any server answers reads from its own copy, cites: [local-read] }
     - { id: behind, text: "But it never serves a client that has seen a later write than it has applied", indent: true, when: { zxid-check: on }, safety: true }
+sandbox:
+  clocks: The server times each session, so a fast clock there can take the lock from a holder that is still running.
+  figures: { Znodes: locks }
+  requests:
+    - { id: unlock, by: Ana, label: Unlock, run: unlock }
+  situations:
+    - { title: The holder crashes, dare: crash-the-holder, until: run until lock }
+    - { title: A paused holder, dare: two-holders }
