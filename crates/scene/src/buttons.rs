@@ -42,17 +42,19 @@ pub(crate) fn item(handle: &Handle, at: Point, bounds: Rect, mut pen: Pen, label
 /// Returns the Partition and Heal buttons, and adds them to `obstacles`. `crack` is the middle line of the crack, if any.
 pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: &mut Vec<Rect>) -> Vec<Item> {
     let (area, mut items) = (layout.regions.area, vec![]);
-    if find(scene, &[Gesture::Partition, Gesture::Heal]).is_some() {
-        // The buttons on a disc's shoulders are at the very edge of its card.
-        let centers = layout.cards.iter().filter(|slot| slot.style.has_disc).flat_map(CardSlot::buttons);
+    let gestures = if scene.has_tools { &[Gesture::Heal][..] } else { &[Gesture::Partition, Gesture::Heal] };
+    if find(scene, gestures).is_some() {
+        // The buttons on a disc's shoulders are at the very edge of its card. A tool's may appear at any time.
+        let centers = layout
+            .cards
+            .iter()
+            .filter(|slot| slot.style.has_disc || scene.has_tools)
+            .flat_map(CardSlot::buttons);
         obstacles.extend(centers.map(|at| Rect::around(at, BUTTON_SIZE, BUTTON_SIZE)));
     }
     for (gesture, label) in [(Gesture::Partition, tr!("Partition")), (Gesture::Heal, tr!("Heal"))] {
-        let Some(handle) = find(scene, &[gesture]) else { continue };
+        let Some(handle) = find(scene, &[gesture]).filter(|_| gestures.contains(&gesture)) else { continue };
         let is_heal = gesture == Gesture::Heal;
-        if scene.has_tools && !is_heal {
-            continue;
-        }
         let labeled =
             Rect::around(Point::default(), (FONT.width(label) + 14.0).max(BUTTON_SIZE), BUTTON_SIZE);
         // On a crowded stage, a button is only its icon.

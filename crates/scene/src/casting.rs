@@ -115,10 +115,11 @@ impl Casting {
     }
 
     /// Returns `true` if the sandbox's tools put their handles on `node`. A screen that only shows what a user sees
-    /// gets none.
+    /// gets none, unlike one with a role in the protocol, such as a proposer.
     pub fn takes_tools(&self, node: &NodeView) -> bool {
         let part = self.part(node);
-        let is_user = node.is_client && part.screen.is_some() && !self.fallible_screens.contains(&node.id);
+        let is_user =
+            node.cast_role == "client" && part.screen.is_some() && !self.fallible_screens.contains(&node.id);
         part.hidden != Some(true) && !is_user
     }
 
@@ -136,7 +137,8 @@ impl Casting {
             || number.is_some_and(|number| number.bytes().all(|it| it.is_ascii_digit()))
     }
 
-    fn part_of(&self, name: &str, role: &str) -> Part {
+    /// Like [`Casting::part`], for the node with this name and role.
+    pub fn part_of(&self, name: &str, role: &str) -> Part {
         let applies = |(key, _): &&(String, Part)| Casting::selects(key, name, role);
         self.parts.iter().filter(applies).fold(Part::default(), |base, (_, part)| Part {
             drawing: part.drawing.or(base.drawing),

@@ -50,7 +50,9 @@ pub fn check(frame: &Frame) -> Vec<Defect> {
             match (item.key, other.key) {
                 // A reason may use the room that a card has to spare.
                 (Key::Node(_), Key::Reason(_)) => item.ink().any(|ink| ink.overlaps(other.bounds)),
-                (Key::Node(_), Key::Message(_) | Key::Lost(_)) if frame.shares_cards => {
+                (Key::Node(_), Key::Message(_) | Key::Lost(_) | Key::Handle(Gesture::Heal))
+                    if frame.shares_cards =>
+                {
                     is_overlap && item.ink().any(|ink| ink.inflated(-INK_MARGIN).overlaps(other.bounds))
                 }
                 _ => is_overlap && (!is_handle_on(other, item) || covers_text(other, item)),

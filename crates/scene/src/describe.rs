@@ -346,6 +346,10 @@ fn value(cell: &Cell, casting: &Casting) -> Option<Value> {
             Some(hue) => Value::Chips(vec![Card::new(text).hue(hue).solid(true)]),
             None => Value::Text(text),
         },
+        // The sandbox's panel has the large view of the state.
+        Drawing::Tiles(cards) if casting.has_tools && casting.figure.is_none() && cards.len() == 1 => {
+            Value::Chips(vec![colored(&cards[0], casting)])
+        }
         Drawing::Tiles(cards) => Value::Tiles(cards.iter().map(|card| colored(card, casting)).collect()),
         Drawing::Packages(cards) if cards.is_empty() => Value::Packages(vec![Card::new(tr!("none"))]),
         Drawing::Packages(cards) => {

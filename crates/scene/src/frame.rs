@@ -40,7 +40,7 @@ pub struct Frame {
     pub omitted: Vec<String>,
     /// The name of the lesson's template, if the run doesn't fit it and the default has taken its place.
     pub misfit: Option<&'static str>,
-    /// Whether moving messages may use the room that cards have to spare.
+    /// Whether messages and the Heal button may use the room that cards have to spare.
     pub(crate) shares_cards: bool,
     pub(crate) gauges: Vec<(NodeId, Gauge)>,
     knobs: Vec<(Gesture, Vec<Point>)>,
@@ -430,22 +430,12 @@ impl Frame {
     fn draw_network_handles(&mut self, layout: &Layout, scene: &Scene) {
         let layout = self.adjusted_layout.as_deref().unwrap_or(layout);
         self.obstacles = self.items.iter().filter(|item| item.is_solid).map(|item| item.bounds).collect();
-        let undoing = self
-            .items
-            .iter()
-            .filter(|item| scene.has_tools && matches!(item.key, Key::Handle(it) if it.undoes_fault()));
-        self.obstacles
-            .extend(undoing.map(|item| Rect::around(item.at, MIN_HANDLE_DISTANCE, MIN_HANDLE_DISTANCE)));
+        if scene.has_tools {
+            self.obstacles = self.tight_obstacles();
+        }
         self.items.extend(buttons::items(layout, scene, self.crack.line(), &mut self.obstacles));
         self.waiting = self.items.extract_if(.., |item| layout.figure_messages.contains(&item.key)).collect();
         self.waiting.extend(waiting::items(layout, scene, &mut self.obstacles));
-        if scene.has_tools {
-            // The cards' spare room is too much for moving messages to avoid.
-            for card in self.items.iter().filter(|item| matches!(item.key, Key::Node(_))).take(MAX_WIRES) {
-                self.obstacles.retain(|it| *it != card.bounds);
-                self.obstacles.extend(card.ink().map(|it| it.inflated(-INK_MARGIN)));
-            }
-        }
     }
 
     fn draw_links(&mut self, layout: &Layout, scene: &Scene, cards: &[Item], mut obstacles: Vec<Rect>) {

@@ -309,9 +309,7 @@ impl<'n> Composer<'n> {
 
     fn uses_dots(&self) -> bool {
         let limit = if self.canvas.is_phone() { MANY_MESSAGES / 2 } else { MANY_MESSAGES };
-        // In a run without an end, one burst of messages mustn't turn all the later ones into dots.
-        let is_busy = self.needs.messages >= limit && !self.needs.has_tools;
-        self.needs.dots || self.in_crowd.contains(&true) || is_busy
+        self.needs.dots || self.in_crowd.contains(&true) || self.needs.messages >= limit
     }
 
     fn empty_layout(&self) -> Layout {

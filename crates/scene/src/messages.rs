@@ -154,11 +154,7 @@ fn place_with(
         let is_lost = !is_live(&message);
         let is_resting = is_resting(layout, scene, message);
         let wants_label = is_sparse || message.tappable && scene.paused;
-        let largest = Envelope {
-            font: layout.message_font,
-            is_large: (wire.is_roomy || scene.has_tools && layout.canvas.is_roomy())
-                && labels == Labels::Below,
-        };
+        let largest = largest_envelope(layout, scene, &wire, labels);
         let in_file =
             wants_label.then(|| single_file_range(largest, scene, message, &wire, time_us)).flatten();
         let is_stacked = in_file.is_none() && wire.labeled.is_some() && wire.direction(0.5).x.abs() > 0.9;
@@ -182,17 +178,14 @@ fn place_with(
             let shape = envelope.bounds(ems).shifted(Point::default().moved(envelope.pivot(ems), -1.0));
             let (bounds, t) = room(shape, is_resting || is_lost)?;
             // A dot on its own wire says more than an envelope beside another, unless it has to be tapped.
-            let misleads =
-                is_resting && !message.tappable && is_off_wire(layout, &wire, bounds.inflated(12.0));
+            let must_be_on_wire = if is_resting { !message.tappable } else { scene.has_tools && !is_lost };
+            let misleads = must_be_on_wire && is_astray(layout, scene, &wire, bounds.inflated(12.0));
             (!misleads).then_some((envelope, (bounds, t)))
         };
         // A label below its envelope is narrower, which suits the corridor of a docked figure.
         let has_other_shape = largest.is_large || layout.dock.is_some() || scene.has_tools;
-        let is_echo = wants_label
-            && !scene.has_tools
-            && !is_resting
-            && !is_lost
-            && is_echo(layout, scene, message, largest.size(ems));
+        let may_echo = wants_label && !scene.has_tools && !is_resting && !is_lost;
+        let is_echo = may_echo && is_echo(layout, scene, message, largest.size(ems));
         if wants_label
             && !is_echo
             && labels != Labels::None
@@ -238,6 +231,13 @@ fn place_with(
     }
     background.append(&mut traffic.items);
     Traffic { items: background, ..traffic }
+}
+
+fn largest_envelope(layout: &Layout, scene: &Scene, wire: &Wire, labels: Labels) -> Envelope {
+    // The sandbox's wires aren't measured for any particular label.
+    let is_roomy =
+        if scene.has_tools { layout.canvas.is_roomy() || scene.nodes.len() <= 4 } else { wire.is_roomy };
+    Envelope { font: layout.message_font, is_large: is_roomy && labels == Labels::Below }
 }
 
 /// Returns `true` if a message lines up with the others on its wire, because time is paused.
@@ -409,10 +409,19 @@ fn find_room(
     best.map(|(_, bounds, t)| (bounds, t))
 }
 
+/// Returns `true` if an envelope would be mistaken for another wire's. The sandbox has so many that any detour could be.
+fn is_astray(layout: &Layout, scene: &Scene, wire: &Wire, bounds: Rect) -> bool {
+    if scene.has_tools { !touches(wire, bounds) } else { is_off_wire(layout, wire, bounds) }
+}
+
+fn touches(wire: &Wire, bounds: Rect) -> bool {
+    wire.points(32).any(|at| bounds.contains(Rect::around(at, 0.0, 0.0)))
+}
+
 /// Returns `true` if an envelope has left `wire` and is nearer to another, so that it would seem to come from the wrong
 /// node.
 fn is_off_wire(layout: &Layout, wire: &Wire, bounds: Rect) -> bool {
-    if wire.points(32).any(|at| bounds.contains(Rect::around(at, 0.0, 0.0))) {
+    if touches(wire, bounds) {
         return false;
     }
     let distance =

@@ -137,7 +137,12 @@ impl PropNeeds {
     /// Returns the room for a drawing whose side is `art`, and for these props. Bubbles wrap at about `wrap`.
     pub fn measure(&self, art: f64, wrap: f64, stance: Stance) -> Props {
         let has_buttons = self.buttons.contains(&true);
-        let radius = (art * 0.17).max(if has_buttons { 15.0 } else { 8.0 }).min(20.0);
+        let least_radius = match (has_buttons, self.takes_tools) {
+            (_, true) => 13.0,
+            (true, _) => 15.0,
+            _ => 8.0,
+        };
+        let radius = (art * 0.17).max(least_radius).min(20.0);
         let mut props = Props {
             art,
             stance,
@@ -146,6 +151,7 @@ impl PropNeeds {
             has_crown: self.has_crown,
             ..Props::default()
         };
+        props.is_on_shoulders = stance == Stance::OnDisc && (self.takes_tools || !props.is_roomy());
         let has_timer_face = self.has_timer && stance != Stance::OnDisc;
         props.buttons[Button::Timer as usize] |= has_timer_face;
         let mut half_width = art * if props.is_roomy() { 0.58 } else { 0.5 };
@@ -154,10 +160,10 @@ impl PropNeeds {
         if has_buttons {
             // A button stays clear of the timer on a disc's rim.
             let inner = match stance {
-                Stance::OnDisc if self.takes_tools => art * 0.42 + radius,
+                Stance::OnDisc if self.takes_tools => art * 0.46 + radius,
                 Stance::OnDisc if props.is_roomy() => art * 0.58 + radius,
                 Stance::OnDisc => art * 0.48 + radius,
-                _ if self.takes_tools && !props.is_roomy() => art * 0.5,
+                _ if self.takes_tools && !props.is_roomy() => art * 0.36 + radius * 0.7,
                 _ => art * 0.44 + radius * 0.7,
             };
             props.reach = inner.max(if self.takes_tools { MIN_HANDLE_DISTANCE / 2.0 } else { 32.0 });
@@ -278,6 +284,8 @@ pub(crate) struct Props {
     body: f64,
     buttons: [bool; 4],
     has_crown: bool,
+    /// Whether the buttons sit on a disc's shoulders, because there is no room beside it.
+    is_on_shoulders: bool,
     /// The radius of a button.
     pub radius: f64,
     /// The horizontal distance from the middle of the drawing to the middle of a button.
@@ -384,8 +392,7 @@ impl Props {
         };
         let top_center = self.top_center(base);
         let x = top_center.x + if matches!(corner, 0 | 3) { -self.reach } else { self.reach };
-        // A small disc has no room beside it, so its buttons sit on its shoulders.
-        let drop = if self.stance == Stance::OnDisc && !self.is_roomy() { 0.0 } else { self.radius + 2.0 };
+        let drop = if self.is_on_shoulders { 0.0 } else { self.radius + 2.0 };
         let y = top_center.y + drop + if corner > 1 { MIN_HANDLE_DISTANCE } else { 0.0 };
         self.buttons[button as usize].then_some(point(x, y))
     }

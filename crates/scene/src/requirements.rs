@@ -179,7 +179,8 @@ impl Requirements {
         let is_envelope = |message: &Message| message.prominence == Prominence::Envelope;
         let live =
             scene.messages.iter().filter(|it| is_envelope(it) && !matches!(it.travel, Travel::Lost(..)));
-        let mut grew = raise(&mut self.messages, live.count().min(MANY_MESSAGES));
+        // The sandbox's traffic never ends, so its envelopes make do with the room that there is.
+        let mut grew = !scene.has_tools && raise(&mut self.messages, live.count().min(MANY_MESSAGES));
         for message in scene.messages.iter().filter(|it| !matches!(it.travel, Travel::Lost(..))).take(200) {
             if message.prominence == Prominence::Hidden {
                 continue;
@@ -205,7 +206,7 @@ impl Requirements {
             if self.links.len() < 128 || self.links.contains_key(&ends) {
                 let link = self.links.entry(ends).or_default();
                 grew |= raise(&mut link.is_used, true);
-                if !scene.dots && is_envelope(message) {
+                if !scene.dots && !scene.has_tools && is_envelope(message) {
                     grew |= raise(&mut link.label_ems, EM.width(&message.label));
                     let labels = || traveling_with(scene, message).map(|it| &it.label);
                     if self.messages < MANY_MESSAGES && labels().any(|label| *label != message.label) {

@@ -5,7 +5,9 @@
 use faultline_model::NodeId;
 use faultline_sim::NodeView;
 
+use crate::buttons::BUTTON_SIZE;
 use crate::controls::{clock_strokes, round_button};
+use crate::frame::INK_MARGIN;
 use crate::geometry::{Rect, point, rect};
 use crate::mark::{Align, Pen, Shape};
 use crate::props::Button;
@@ -62,6 +64,26 @@ impl Frame {
                 self.items.extend(button.or_else(|| self.perched_button(layout, handle, node)));
             }
         }
+    }
+
+    /// Returns the room that messages and the Heal button keep clear of. Nothing is reserved for them in the sandbox, so
+    /// they may use what the cards have to spare.
+    pub(crate) fn tight_obstacles(&self) -> Vec<Rect> {
+        let mut obstacles = vec![];
+        for item in &self.items {
+            match item.key {
+                Key::Node(_) if item.is_solid => {
+                    obstacles.extend(item.ink().map(|it| it.inflated(-INK_MARGIN)))
+                }
+                Key::Handle(_) => {
+                    let side = 2.0 * MIN_HANDLE_DISTANCE - BUTTON_SIZE;
+                    obstacles.push(item.bounds.union(Rect::around(item.at, side, side)));
+                }
+                Key::ClockBadge(_) => obstacles.push(item.bounds),
+                _ => obstacles.extend(item.is_solid.then_some(item.bounds)),
+            }
+        }
+        obstacles
     }
 
     /// Returns the bounds of a node's drawing, screen or dot.

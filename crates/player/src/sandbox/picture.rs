@@ -80,10 +80,21 @@ fn template_for(Scene { nodes, links, .. }: &Scene) -> Arrangement {
                 tall: vec![format!("{first} {second}"), format!("{left} {right}")],
             })
         }
-        ([left, right], _) if are_peers && !are_linked && servers.len() <= MAX_COLUMN => {
+        ([left, right], [_, _, _, ..]) if are_peers && !are_linked && servers.len() <= MAX_COLUMN => {
             let wide =
                 servers.iter().map(|server| format!("{} {} {}", left.key, server.key, right.key)).collect();
-            Arrangement::Map(NodeMap { wide, tall: vec![] })
+            // A phone has room for messages only if both clients are on one side.
+            let client = |row: usize| match row {
+                0 => &left.key,
+                _ if row + 1 == servers.len() => &right.key,
+                _ => ".",
+            };
+            let tall = servers
+                .iter()
+                .enumerate()
+                .map(|(row, server)| format!("{} {}", client(row), server.key))
+                .collect();
+            Arrangement::Map(NodeMap { wide, tall })
         }
         _ if are_peers && are_linked && suits(&Arrangement::Cluster, nodes) => Arrangement::Cluster,
         _ => Arrangement::Auto,

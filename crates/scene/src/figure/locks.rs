@@ -18,13 +18,15 @@ use crate::{Casting, Drag, Face, Font, Layout, MIN_TEXT_SIZE, Node, Scene};
 const WIDE_PANEL: f64 = 22.0;
 /// The greatest width of a panel, in ems.
 const MAX_PANEL: f64 = 28.0;
+/// The height for each of the resources if they are above each other, in ems.
+const STACKED_HEIGHT: f64 = 8.2;
 /// The most lines below a value, counting the lease.
 const MAX_LINES: usize = 2;
 
 pub(super) static RENDERER: Renderer = Renderer {
     describe,
     include: FigureNeeds::include_fixed,
-    measure: |style, _, width| (width, Metrics::new(style, width).height, false),
+    measure: |style, needs, width| (width, Metrics::new(style, needs, width).height, false),
     dock: |_, _| None,
     draw,
     draw_plot: draw_leases,
@@ -61,6 +63,8 @@ struct Metrics {
     padding: f64,
     line: f64,
     height: f64,
+    /// Whether the resources are above each other, as in the sandbox's panel.
+    is_stacked: bool,
 }
 
 /// The parts of a panel. Those that it doesn't have are empty.
@@ -73,17 +77,34 @@ struct Panel {
 }
 
 impl Metrics {
-    fn new(style: Style, width: f64) -> Metrics {
-        let em = style.text.size.min(width / 40.0).clamp(MIN_TEXT_SIZE, 20.0).floor();
+    fn new(style: Style, needs: &FigureNeeds, width: f64) -> Metrics {
+        let is_stacked = needs.rows > 0;
+        let ems_across = if is_stacked { 20.0 } else { 40.0 };
+        let em = style.text.size.min(width / ems_across).clamp(MIN_TEXT_SIZE, 20.0).floor();
         let (padding, line, height) = match em {
             18.0.. => (0.6, 1.7, 11.0),
             15.0.. => (0.45, 1.55, 9.2),
             _ => (0.3, 1.45, 7.6),
         };
-        Metrics { em, font: Font::bold(em), padding: padding * em, line: line * em, height: height * em }
+        let height = if is_stacked { needs.rows as f64 * STACKED_HEIGHT } else { height };
+        Metrics {
+            em,
+            font: Font::bold(em),
+            padding: padding * em,
+            line: line * em,
+            height: height * em,
+            is_stacked,
+        }
     }
 
     fn panels(self, locks: &Locks, mut strip: Rect) -> Vec<Panel> {
+        if self.is_stacked {
+            let pitch = STACKED_HEIGHT * self.em;
+            let panel = |resource| {
+                self.panel(resource, Rect { height: pitch - self.padding, ..strip.take_top(pitch) })
+            };
+            return locks.resources.iter().map(panel).collect();
+        }
         if !locks.parent.is_empty() {
             strip.take_top(self.line * 1.15);
             if locks.resources.iter().any(|resource| resource.node.is_none()) {
@@ -251,10 +272,12 @@ pub(super) fn draw_lock_and_owner(
 }
 
 fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
-    let (&(strip, style, _), Figure::Locks(locks)) = (layout.figure.as_ref()?, scene.figure.as_ref()?) else {
+    let (&(strip, style, ref needs), Figure::Locks(locks)) =
+        (layout.figure.as_ref()?, scene.figure.as_ref()?)
+    else {
         return None;
     };
-    let (metrics, mut pen) = (Metrics::new(style, strip.width), Pen::default());
+    let (metrics, mut pen) = (Metrics::new(style, needs, strip.width), Pen::default());
     let panels = metrics.panels(locks, strip);
     for (resource, panel) in locks.resources.iter().zip(&panels) {
         metrics.draw_resource(&mut pen, resource, panel, scene);
@@ -265,9 +288,9 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
     panel_items(strip, pen, spoken(locks), vec![])
 }
 
-fn draw_leases(style: Style, figure: &Figure, _: &FigureNeeds, strip: Rect, time_us: f64) -> Option<Pen> {
+fn draw_leases(style: Style, figure: &Figure, needs: &FigureNeeds, strip: Rect, time_us: f64) -> Option<Pen> {
     let Figure::Locks(locks) = figure else { return None };
-    let (metrics, mut pen) = (Metrics::new(style, strip.width), Pen::default());
+    let (metrics, mut pen) = (Metrics::new(style, needs, strip.width), Pen::default());
     for (resource, panel) in locks.resources.iter().zip(metrics.panels(locks, strip)) {
         if let Some(lease) = &resource.lease {
             metrics.draw_lease(&mut pen, lease, panel.lease, time_us);

@@ -45,7 +45,14 @@ pub fn panel_figure(
     let scene = Scene { messages: vec![], links: vec![], has_menus: true, ..scene };
     let (figure, mut needs) = (scene.figure.as_ref()?, Requirements::default());
     (renderer.include)(&mut needs, figure, &scene);
-    let needs = needs.figure?;
+    let mut needs = needs.figure?;
+    // Resources that have no arrows between them are larger in a column.
+    if let Figure::Locks(locks) = figure
+        && locks.parent.is_empty()
+        && Canvas::new(width, 0.0).is_phone()
+    {
+        needs.rows = locks.resources.len();
+    }
     let layout =
         if needs.is_docked() { with_rows(needs, &scene, width) } else { on_card(renderer, needs, width)? };
 

@@ -103,7 +103,11 @@ impl Composer<'_> {
     /// Lays out a pattern of machines and the figure. Returns `None` if the cast doesn't suit the template, or if not
     /// even the smallest cards fit.
     pub(super) fn network(&self) -> Option<Layout> {
-        let pattern = Pattern::of(self.needs, self.arrangement, self.canvas.is_phone())?;
+        // The tall form of a cluster uses the corners, which a large one needs in an embed too.
+        let is_packed =
+            self.needs.has_tools && *self.arrangement == Arrangement::Cluster && self.needs.nodes.len() > 6;
+        let is_tall = self.canvas.is_phone() || is_packed && !self.canvas.is_roomy();
+        let pattern = Pattern::of(self.needs, self.arrangement, is_tall)?;
         let divisions = self.needs.figure.as_ref().map(|it| self.divisions(it, &pattern));
         let whole = [Division { figure: None, rest: self.regions.area }];
         let with_figure = divisions.and_then(|divisions| self.scale(&pattern, &divisions));
@@ -286,6 +290,10 @@ impl Composer<'_> {
             _ if node.has_screen() => "screens",
             // Two nodes that face each other look best with matching cards.
             2 => "",
+            // One server's request shouldn't make all its peers as tall.
+            _ if self.needs.has_tools && node.props.bubbles.count() > 0 && self.needs.nodes.len() > 4 => {
+                "speakers"
+            }
             _ => node.group,
         };
         let mut groups: Vec<(&str, Size)> = vec![];
@@ -374,7 +382,6 @@ impl Composer<'_> {
                 _ if clears_discs || self.needs.card_margin > 0.0 => Bending::Never,
                 // A message that waits on a detour would seem to be going nowhere.
                 Some(_) => Bending::AroundCards,
-                None if self.needs.has_tools => Bending::AroundCards,
                 None => Bending::ForLabels,
             };
             let (wire, is_blocked) = Wire::route([from, to], label, &obstacles, self.regions.area, bending);
