@@ -30,7 +30,7 @@ async function openSearch(player: Player) {
   await (await player.inspect('Model checker')).getByText('Search with your own bounds').click();
 }
 
-for (const [protocol, name] of [['raft', 'Persist vote'], ['raft', 'Up to date'], ['paxos', 'Adopt highest'], ['two-phase-commit', 'Log decision']]) {
+for (const [protocol, name] of [['raft', 'Persist vote'], ['raft', 'Commit current term'], ['paxos', 'Adopt highest'], ['two-phase-commit', 'Log decision']]) {
   test(`${protocol} without “${name}” has a failure to find, watch and share`, async ({ page, player }) => {
     test.slow();
     await page.goto(`sandbox/${protocol}/`);
@@ -40,7 +40,7 @@ for (const [protocol, name] of [['raft', 'Persist vote'], ['raft', 'Up to date']
     await results(page).getByRole('button', { name: 'Watch it' }).click({ timeout: 30_000 });
     const violation = page.locator('.tab-badge');
     await expect(violation).toHaveCount(0);
-    await expect(violation).toBeVisible({ timeout: 30_000 });
+    await expect(violation).toBeVisible({ timeout: 40_000 });
     await page.getByRole('button', { name: 'Share', exact: true }).click();
     const link = await page.getByLabel('Link to this run').inputValue();
     await page.goto('about:blank');

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultline_model::FigureKind;
-use faultline_scene::{fetch_figure, panel_figure};
+use faultline_scene::{Frame, fetch_figure, panel_figure};
 use leptos::html::Div;
 
 use crate::session::{use_run, use_stage_setup};
@@ -32,7 +32,7 @@ fn figure(kind: FigureKind) -> View {
             panel_figure(&run.view(), timeline.world(), &casting.read(), kind, width)
         })?
     });
-    let svg = move || frame.with(|frame| frame.as_ref().map(|frame| frame.to_svg()).unwrap_or_default());
+    let svg = move || frame.with(|frame| frame.as_ref().map(Frame::to_svg).unwrap_or_default());
     view! {
         <div class="panel-figure" node_ref=container prop:innerHTML=svg></div>
         <Show when=move || { width.get() > 0.0 && frame.read().is_none() }><p class="empty-state">{tr!("Nothing yet.")}</p></Show>

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use faultline_chunk::ChunkFuture;
 use faultline_model::FigureKind;
-use faultline_sim::{Scenario, VerdictView};
+use faultline_sim::{Run, Scenario, VerdictView};
 
 use super::inspector::{State, Why, load_events};
 use super::settings::{Restart, load_settings};
@@ -27,6 +27,8 @@ pub struct PanelContent {
     pub restart: Option<Restart>,
     /// The names of the knobs that aren't folded away.
     pub featured_knobs: Vec<String>,
+    /// The runs from which "Find a failure" searches for deep failures.
+    pub search_starts: Vec<Run>,
     /// The settings that "Restore defaults" returns to.
     pub defaults: Option<Signal<Scenario>>,
 }
@@ -75,7 +77,8 @@ fn single_page_tab(view: PanelView, name: &'static str, render: impl Fn() -> Vie
 /// The side panel of a simulated run.
 #[component]
 pub fn Panel(content: PanelContent) -> impl IntoView {
-    let PanelContent { mut figures, rule_card, restart, .. } = content.clone();
+    let PanelContent { mut figures, rule_card, restart, search_starts, .. } = content.clone();
+    expect_context::<checks::SearchPanel>().prepared_starts.set_value(search_starts);
     let on_stage = untrack(|| use_stage_setup().staging().casting.figure);
     figures.retain(|(_, kind)| Some(*kind) != on_stage);
     let sequence = vec![

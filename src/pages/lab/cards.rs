@@ -12,7 +12,7 @@ use super::markdown;
 use super::run_player::JudgedRun;
 use super::workspace::{Judging, Workspace};
 use crate::platform::lab::way_back;
-use crate::session::{CurrentRun, Feature, SessionError, use_editor, use_playback, use_run, use_view_mode};
+use crate::session::{CurrentRun, SessionError, use_editor, use_playback, use_run, use_view_mode};
 use crate::shell::CompactTransport;
 use crate::ui::widgets::reveal;
 use crate::ui::*;

@@ -85,6 +85,11 @@ impl Budgets {
         rounds.map(|values| Budgets { values, faults: 1, ordered_timers: false })
     }
 
+    /// Returns the budgets for a search that only reorders messages.
+    pub fn for_deliveries() -> Budgets {
+        Budgets { values: [0, 0, 0, 0, 0, 0, 40, 60_000], ..Budgets::default() }
+    }
+
     /// Restricts the search to runs of fewer than `steps` steps.
     pub fn shorter_than(mut self, steps: u32) -> Budgets {
         self.values[DEPTH_INDEX] = self.values[DEPTH_INDEX].min(steps.saturating_sub(1));

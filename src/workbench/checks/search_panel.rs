@@ -5,15 +5,15 @@ use std::time::Duration;
 
 use faultline_catalog as catalog;
 use faultline_model::KnobKind;
-use faultline_sim::{Scenario, Timeline, link};
+use faultline_sim::{Run, Scenario, Timeline, link};
 
 use super::budget::Budgets;
 use crate::platform::worker::{
     self, SearchEnd, SearchProgress, SearchReport, SearchRequest, SearchStats, WorkerTask,
 };
 use crate::session::{
-    CurrentRun, Navigator, Playback, RunEditor, SessionError, use_editor, use_navigator, use_playback,
-    use_run,
+    CurrentRun, Navigator, Playback, RunEditor, SessionError, replay, use_editor, use_navigator,
+    use_playback, use_run,
 };
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
@@ -69,6 +69,8 @@ const MAX_OUTCOMES: usize = 8;
 const SMALL_CLUSTER: u16 = 3;
 /// The time for which each event of a counterexample is shown. A search's run takes no virtual time.
 const WATCH_INTERVAL: Duration = Duration::from_millis(1_100);
+/// The number of events at the end of a counterexample that get that much time. Earlier ones go faster.
+const SLOW_EVENTS: u32 = 25;
 
 /// A handle to the page's search state.
 #[derive(Clone, Copy)]
@@ -83,6 +85,8 @@ pub struct SearchPanel {
     pub property: RwSignal<String>,
     /// Whether to search from the cursor instead of the start of the run.
     pub from_cursor: RwSignal<bool>,
+    /// Runs that stop shortly before the failure that a rule prevents, if that is too deep to reach from the start.
+    pub prepared_starts: StoredValue<Vec<Run>>,
     /// The status of the current search.
     pub status: RwSignal<SearchStatus>,
     /// Completed searches, newest first.
@@ -102,6 +106,7 @@ pub fn provide() {
         budgets: RwSignal::new(Budgets::default()),
         property: RwSignal::new(String::new()),
         from_cursor: RwSignal::new(false),
+        prepared_starts: StoredValue::new(vec![]),
         status: RwSignal::new(SearchStatus::Idle),
         outcomes: RwSignal::new(vec![]),
         open_count: StoredValue::new(0),
@@ -122,14 +127,24 @@ impl SearchPanel {
         self.start(|timeline| vec![Attempt::new(timeline, budgets, property, from_cursor)]);
     }
 
-    /// Searches a small cluster with the current run's settings, within a series of bounds.
+    /// Searches a small cluster with the current run's settings, within a series of bounds. A prepared start for a rule
+    /// that is off goes first.
     pub fn find_failure(self) {
         self.playback.pause();
         self.start(|timeline| {
             let small = small_cluster(timeline);
             let attempt = |budgets| Attempt::new(small.as_ref().unwrap_or(timeline), budgets, None, false);
-            Budgets::for_failures().map(attempt).into()
+            self.prepared_attempt(timeline).into_iter().chain(Budgets::for_failures().map(attempt)).collect()
         });
+    }
+
+    fn prepared_attempt(self, timeline: &Timeline) -> Option<Attempt> {
+        let (runs, disabled) = (self.prepared_starts.read_value(), disabled_rules(timeline));
+        let starts = runs.iter().filter(|run| run.scenario.protocol == timeline.scenario().protocol);
+        let applies = |start: &Timeline| disabled_rules(start).iter().all(|rule| disabled.contains(rule));
+        let start = starts.filter_map(|run| replay(run).ok()).find(applies)?;
+        let Attempt { request, config } = Attempt::new(&start, Budgets::for_deliveries(), None, true);
+        Some(Attempt { request, config: tr!("{config} of a run prepared for this rule") })
     }
 
     fn start(self, plan: impl FnOnce(&Timeline) -> Vec<Attempt>) {
@@ -202,7 +217,7 @@ impl SearchPanel {
         });
     }
 
-    /// Opens a counterexample just before its last event, or plays it from the state where the search started.
+    /// Opens a counterexample just before its last event, or plays it from its start.
     pub fn open_counterexample(self, number: u32, from_start: bool) {
         let counterexample = self.outcomes.with_untracked(|outcomes| {
             let outcome = outcomes.iter().find(|outcome| outcome.number == number)?;
@@ -211,16 +226,17 @@ impl SearchPanel {
         let Some(counterexample) = counterexample else { return };
         let result = link::decode(&counterexample.run)
             .map_err(|error| SessionError(error.to_string()))
-            .and_then(|mut run| {
-                if from_start {
-                    run.cursor = counterexample.base;
-                }
-                self.editor.open_as_branch(&run, counterexample.base)
-            });
+            .and_then(|run| self.editor.open_as_branch(&run, counterexample.base));
         self.open_count.update_value(|count| *count += 1);
         match result {
             Err(SessionError(message)) => notify(Severity::Warning, message),
-            Ok(_) if from_start => self.watch(counterexample.base, untrack(|| self.run.len())),
+            Ok(is_branch) if from_start => {
+                // Nothing of a new run has been seen yet, including the events before the search.
+                let start = if is_branch { counterexample.base } else { 0 };
+                self.navigator.set_start_cursor(start.min(untrack(|| self.run.start_cursor())));
+                self.navigator.seek(start);
+                self.watch(start, untrack(|| self.run.len()));
+            }
             Ok(true) => announce(tr!("Opened on a new branch. The next event causes the violation.")),
             Ok(false) => announce(tr!("Opened as a new run. The next event causes the violation.")),
         }
@@ -237,7 +253,10 @@ impl SearchPanel {
                 self.watch(cursor + 1, end);
             }
         };
-        set_timeout(move || untrack(step), WATCH_INTERVAL);
+        set_timeout(
+            move || untrack(step),
+            if end - cursor > SLOW_EVENTS { WATCH_INTERVAL / 3 } else { WATCH_INTERVAL },
+        );
     }
 
     /// Returns the sentence of a property, or a phrase for all of them.
@@ -270,7 +289,7 @@ fn small_cluster(timeline: &Timeline) -> Option<Timeline> {
     let small = if own.nodes == 0 { SMALL_CLUSTER } else { own.nodes.min(SMALL_CLUSTER) };
     [(small, &settings), (small, &rules), (own.nodes, &settings)].into_iter().find_map(
         |(nodes, overrides)| {
-            let scenario = Scenario { nodes, overrides: overrides.clone(), ..own.clone() };
+            let scenario = Scenario { nodes, overrides: overrides.clone(), lesson: None, ..own.clone() };
             catalog::build(&scenario).ok().map(|world| Timeline::new(scenario, world))
         },
     )

@@ -1,7 +1,7 @@
 //! Stacked space-time diagrams of two branches on a shared time axis. The region after they diverge is
 //! shaded, and the first differing event is circled.
 
-use std::sync::Arc;
+use std::rc::Rc;
 
 use faultline_model::{NodeId, Time, format};
 use faultline_sim::{Comparison, Timeline};
@@ -106,7 +106,7 @@ fn apply_key((left, span): (f64, f64), key: &str, end: f64) -> Option<(f64, f64)
 }
 
 /// Renders both diagrams with their pan and zoom controls.
-pub fn render_diagrams(pair: Arc<BranchPair>) -> View {
+pub fn render_diagrams(pair: Rc<BranchPair>) -> View {
     let playback = use_playback();
     let container = NodeRef::<Div>::new();
     let ElementSize { width, .. } = use_element_size(container);

@@ -1,6 +1,6 @@
 //! The Compare tab, which shows where two branches diverge and how their final states differ.
 
-use std::sync::Arc;
+use std::rc::Rc;
 
 use faultline_model::{Scope, format, sort_by_key};
 use faultline_scene::Names;
@@ -57,8 +57,7 @@ pub fn Compare() -> impl IntoView {
     let diagrams = move || {
         let (results, pair) = (results.get()?, pair.get()?);
         let build = |timeline: &Timeline| {
-            model
-                .with_untracked(|model| Arc::new(BranchPair::new(timeline, model, pair, &results.comparison)))
+            model.with_untracked(|model| Rc::new(BranchPair::new(timeline, model, pair, &results.comparison)))
         };
         untrack(|| run.with_timeline(build))
     };
@@ -185,8 +184,8 @@ fn summarize_node(node: &NodeView) -> String {
         node.epoch.map(|epoch| format!(", {} {epoch}", translate(node.epoch_name))).unwrap_or_default();
     let cells = node.cells.iter().map(|cell| format!(", {} {}", cell.label, cell.text)).collect::<String>();
     let down = node.status == faultline_sim::Status::Down;
-    let status = if down { format!(", {}", tr!("crashed")) } else { String::new() };
-    format!("{}{status}{epoch}{cells}", translate(&node.role))
+    let role = if down { tr!("crashed") } else { translate(&node.role) };
+    format!("{role}{epoch}{cells}")
 }
 
 /// Renders the final states side by side, highlighting the differences.

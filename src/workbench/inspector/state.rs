@@ -117,7 +117,7 @@ fn Table(
     /// The paths of the groups that the user has opened or closed.
     toggled: RwSignal<Vec<String>>,
 ) -> impl IntoView {
-    let (run, selection) = (use_run(), use_selection());
+    let run = use_run();
     let table_rows = Memo::new(move |_| {
         let mut rows = run.outline(node, &toggled.read());
         if let Some(view) = run.node(node) {
