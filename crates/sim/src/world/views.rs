@@ -149,10 +149,13 @@ impl System {
         if node.index() >= cast.len() {
             return vec![];
         }
-        let with_node_names = |form: OpForm| OpForm {
-            example: cast.substitute_names(&form.example),
-            template: cast.substitute_names(&form.template),
-            ..form
+        let with_node_names = |form: OpForm| {
+            let example = cast.substitute_names(&form.example);
+            // Some operations refer to nodes by number, as in "P1", whatever their names are.
+            if example != form.example && self.protocol.parse_operation(&example).is_err() {
+                return form;
+            }
+            OpForm { example, template: cast.substitute_names(&form.template), ..form }
         };
         let manual_forms = self.protocol.manual_forms(cast.kind(node));
         self.protocol.forms(cast.role(node)).into_iter().chain(manual_forms).map(with_node_names).collect()
