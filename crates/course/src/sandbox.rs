@@ -6,7 +6,7 @@
 mod assumptions;
 
 use faultline_model::FigureKind;
-use faultline_sim::Scenario;
+use faultline_sim::{Run, Scenario};
 use serde::{Deserialize, Serialize};
 
 pub use self::assumptions::{Assumption, Breach};
@@ -33,6 +33,9 @@ pub struct Sandbox {
     pub figures: Vec<(String, FigureKind)>,
     /// The starting points, of which there is at least one. The first is the default, and has the dares.
     pub situations: Vec<Lesson>,
+    /// Runs with a rule turned off that stop shortly before a violation, for failures that are too deep for the model
+    /// checker to reach from the start.
+    pub search_starts: Vec<Run>,
     /// The assumptions that a run can break, with those of the safety properties first.
     pub assumptions: Vec<Assumption>,
     /// The number of interventions in the default situation's setup. They set the scene, so they aren't faults.

@@ -5,7 +5,7 @@ use std::mem::take;
 use faultline_catalog::claims::Spec;
 use faultline_model::FigureKind;
 use faultline_scene::is_panel_figure;
-use faultline_sim::Script;
+use faultline_sim::{Action, Run, Scenario, Script};
 
 use super::error::{CompileError, CompileResult, Diagnostic};
 use super::form::{SandboxFile, SandboxForm, SituationForm, SpannedText};
@@ -36,6 +36,23 @@ pub(crate) fn compile_sandbox(
     errors.pop().map_or(sandbox, Err).map_err(|error| error.into_error(file, source))
 }
 
+/// Returns the run of a script up to a few events before its violation, but at least up to its last intervention that
+/// isn't a delivery. Returns `None` if the script fails or violates nothing.
+fn search_start(text: &str) -> Option<Run> {
+    const EVENTS_LEFT: u32 = 5;
+    let script = Script::parse(text).ok()?;
+    let mut timeline = new_timeline(script.scenario(Scenario::default())).ok()?;
+    script.without_header().run(&mut timeline).ok()?;
+    let violation =
+        (1..=timeline.len()).find(|event| timeline.world_after(*event).violation(None).is_some())?;
+    let is_setup =
+        |event: &u32| timeline.action_at(*event).is_some_and(|it| !matches!(it, Action::Deliver(_)));
+    let setup_end = (1..violation).rfind(is_setup).unwrap_or(0);
+    let mut run = Run { cursor: setup_end.max(violation.saturating_sub(EVENTS_LEFT)), ..timeline.to_run() };
+    run.truncate_at_cursor();
+    Some(run)
+}
+
 impl BlockContext<'_> {
     fn sandbox(
         &self,
@@ -57,7 +74,16 @@ impl BlockContext<'_> {
             self.offsets(form.offsets.iter().map(String::as_str), "sandbox"),
             default.steps[0].rules().map(|rules| rules.clocks.clone()).unwrap_or_default(),
         ];
+        let search_starts = form.failures.iter().map(|name| match search_start(&read_script(name)) {
+            Some(run) => Ok(run),
+            None => Diagnostic::err(
+                self.span_of_key("sandbox"),
+                format!("`{name}` is not a script that violates a property"),
+            ),
+        });
+        let search_starts = search_starts.collect::<CompileResult<_>>()?;
         Ok(Sandbox {
+            search_starts,
             figures: self.figures(&default, &mut form),
             assumptions: Assumption::all(spec, &default),
             protocol: default.protocol,
@@ -83,7 +109,8 @@ impl BlockContext<'_> {
         listed.filter_map(|(title, kind)| Some((title.0.value, self.variant("figure", &kind.0)?))).collect()
     }
 
-    /// Applies the sandbox's changes to the playground, and leaves out the text that belongs to its lesson.
+    /// Applies the sandbox's changes to the playground, and leaves out what belongs to its lesson. That includes the
+    /// `outcome` rules, which are only true under the playground's own few faults.
     fn default_situation(&self, mut lesson: Lesson, form: &mut SandboxForm) -> Lesson {
         let own_casting = self.casting(take(&mut form.cast), take(&mut form.colors), None);
         lesson.casting = lesson.casting_at(0).with(&own_casting);
@@ -102,21 +129,11 @@ impl BlockContext<'_> {
             let unlimited = |request| ClientRequest { times: Rules::UNLIMITED, ..self.request(request) };
             playground.get_or_insert_default().rules.requests = requests.into_iter().map(unlimited).collect();
         }
-        let outcome = take(&mut form.outcome).into_iter().map(|rule| self.outcome_rule(rule)).collect();
         let title = form.title.take().unwrap_or(title);
         let prose = self.caption(form.about.as_ref()).unwrap_or(prose);
         lesson.title.clone_from(&title);
-        lesson.steps = vec![Step {
-            title,
-            prose,
-            stage,
-            playground,
-            per_second,
-            chart,
-            goals,
-            outcome,
-            ..Step::default()
-        }];
+        lesson.steps =
+            vec![Step { title, prose, stage, playground, per_second, chart, goals, ..Step::default() }];
         rules::link_steps(&mut lesson);
         Lesson {
             slug: format!("{}-sandbox", lesson.protocol),

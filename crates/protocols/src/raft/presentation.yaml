@@ -130,9 +130,10 @@ rules:
     - { id: durable, text: "Save my term, vote and log to disk before replying or counting myself", when: { persist-vote: "on" }, safety: true }
     - { id: apply, text: "Apply only committed entries, in order, and each client request only once" }
 sandbox:
-  clocks: Raft uses clocks only for timeouts and heartbeats, so a fast clock causes needless elections but can’t lose a write.
+  clocks: Raft uses clocks only for timeouts and heartbeats, so a fast clock causes needless elections but never loses a saved write.
   sizes: [3, 4, 5, 6, 7]
   figures: { Logs: logs, Votes: tally }
+  failures: [committed-by-counting, deposed-leader-reads, two-majorities]
   title: A healthy cluster
   about: Add an item to Ana’s list, and watch the leader copy it to every log. Then break something.
   set: { pipelining: on, give-up: on, client-timeout: 1s, heartbeat: 120ms }

@@ -72,6 +72,7 @@ fn enabling_rule_prevents_violation() {
         ("committed-by-counting", "commit-current-term", "leader-completeness"),
         ("figure-8-broken", "commit-current-term", "leader-completeness"),
         ("two-majorities", "change-after-commit", "leader-completeness"),
+        ("deposed-leader-reads", "confirm-leadership", "no-stale-read"),
     ] {
         let script = golden::script_without::<Raft>(script, rule);
         let mut timeline = golden::timeline::<Raft>(&script);

@@ -2,10 +2,7 @@
 
 use serde::Deserialize;
 
-use super::{
-    FigureName, HueName, KnobsForm, LabelsForm, OutcomeRuleForm, PartForm, RequestForm, SpannedMap,
-    SpannedText,
-};
+use super::{FigureName, HueName, KnobsForm, LabelsForm, PartForm, RequestForm, SpannedMap, SpannedText};
 use crate::Arrangement;
 
 /// A `presentation.yaml`, without the keys that lessons use.
@@ -29,6 +26,8 @@ pub(in crate::compiler) struct SandboxForm {
     pub title: Option<String>,
     /// Its first caption. Defaults to the playground's text.
     pub about: Option<SpannedText>,
+    /// The names of golden scripts that turn off a rule and end in a violation.
+    pub failures: Vec<String>,
     /// The other situations.
     pub situations: Vec<SituationForm>,
 
@@ -40,8 +39,6 @@ pub(in crate::compiler) struct SandboxForm {
     pub words: LabelsForm,
     pub before: Option<SpannedText>,
     pub requests: Option<Vec<RequestForm>>,
-    /// Banners that are true under every fault. The playground's assume its own few faults, so they're left out.
-    pub outcome: Vec<OutcomeRuleForm>,
 }
 
 /// A starting point other than the default one.
