@@ -368,7 +368,7 @@ export class Player {
   }
 
   async press(button: TransportButton) {
-    await this.page.getByRole('button', { name: button, exact: true }).click();
+    await this.page.getByRole('group', { name: 'Transport' }).getByRole('button', { name: button, exact: true }).click();
   }
 
   async inspect(tab: Tab): Promise<Locator> {

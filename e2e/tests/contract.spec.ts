@@ -8,7 +8,7 @@ test('Details has all contract names', { tag: '@core' }, async ({ page, player }
   for (const region of [player.stage, player.inspector]) await expect(region).toBeVisible();
   const view = await player.stepUntil((view) => view.nodes.some((node) => node.role === 'leader'));
   const leader = view.nodes.find((node) => node.role === 'leader')!;
-  await expect(player.stage.getByRole('button', { name: new RegExp(`^${leader.id}, leader, term \\d+`) })).toBeVisible();
+  await expect(player.stage.getByRole('button', { name: new RegExp(`^${leader.id}, leader`) })).toBeVisible();
   for (const node of view.nodes) await expect(player.node(node.id)).toHaveCount(1);
   const servers = view.nodes.filter((node) => !node.client);
   for (const a of servers) for (const b of servers) {
@@ -68,7 +68,7 @@ test('menus offer every applicable action', async ({ page, player }) => {
     const names = await page.getByRole('menu').getByRole('menuitem').allTextContents();
     await page.keyboard.press('Escape');
     await expect(page.getByRole('menu')).toHaveCount(0);
-    return names.map((name) => name.trim());
+    return names.map((name) => name.replace('›', '').trim());
   };
   // Contract items come first, and other actions may follow.
   const expectPrefix = (actual: string[], prefix: string[]) => expect(actual.slice(0, prefix.length)).toEqual(prefix);

@@ -21,9 +21,8 @@ test('a sandbox opens running, and tells who wins once the leader has crashed', 
 test('the current dare lists its conditions, and another can be picked', async ({ page, player }) => {
   await page.goto('sandbox/ben-or/?at=0');
   await player.ready();
-  await player.inspect('Settings');
-  await button(page, 'Flip a coin').click();
   await player.button(/^Dares/).click();
+  await button(page, 'Flip a coin').click();
   await expect(page.getByRole('list', { name: 'Conditions' }).getByRole('listitem')).toHaveText([/: met$/, /: not met$/]);
   await button(page, 'Get a decision without the coin or a pause.').click();
   await expect(dares(page).nth(1)).toContainText('so reset first');

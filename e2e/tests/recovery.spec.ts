@@ -108,7 +108,7 @@ test.describe('a sandbox', () => {
     expect(await snapshot(player)).toEqual(changed);
 
     await player.button('Reset').click();
-    await expect(player.button('Undo')).toBeVisible();
+    await expect(player.button('Undo')).toBeEnabled();
     await page.reload();
     expect(await snapshot(player)).toEqual(initial);
   });

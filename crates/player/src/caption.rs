@@ -12,6 +12,8 @@ use faultline_sim::{EventKind, NodeView, Status, Timeline};
 const RECENT_EVENTS: u32 = 1_024;
 /// The most machines whose roles are followed. In a crowd, no single change is news.
 const MAX_FOLLOWED_NODES: usize = 32;
+/// A rule is routine if it's applied more than once in this many events.
+const ROUTINE_PERIOD: u32 = 20;
 
 /// Returns up to two sentences about the run at its cursor, the more important one first. The events up to position
 /// `start` are setup.
@@ -20,12 +22,13 @@ pub fn sentences(timeline: &Timeline, names: &Names, start: u32) -> Vec<String> 
     let since = last_move(timeline, start).min(timeline.cursor());
     let turn = role_change(timeline, names, since.max(oldest));
     let decision = latest_decision(timeline, names, turn.as_ref().map_or(since, |(event, _)| *event));
-    if turn.is_some() || decision.is_some() {
-        return turn.map(|(_, text)| text).into_iter().chain(decision).collect();
-    }
-    let the_move = Some(since + 1).filter(|&it| it <= timeline.cursor() && timeline.action_at(it).is_some());
-    let event = latest_news(timeline, oldest, since).or(the_move);
-    Vec::from_iter(event.and_then(|event| names.narrate(timeline, event)).map(|narration| narration.text))
+    // A change of role needs no sequel, unless a machine has given a reason since.
+    let is_sequel =
+        |event: &u32| turn.is_none() && decision.as_ref().is_none_or(|(decided, _)| event > decided);
+    let news = latest_news(timeline, oldest, since)
+        .filter(is_sequel)
+        .and_then(|event| names.narrate(timeline, event));
+    turn.into_iter().chain(decision).map(|(_, text)| text).chain(news.map(|it| it.text)).collect()
 }
 
 /// Finds and describes the event after position `since` that gave a machine its role. If several machines have new
@@ -59,31 +62,33 @@ fn role_change(timeline: &Timeline, names: &Names, since: u32) -> Option<(u32, S
     Some((number, format!("{} {}.", names.of(world.cast().name(event.node)), translate(rule.sentence))))
 }
 
-/// Quotes the last reason that a machine has given after position `since`.
-fn latest_decision(timeline: &Timeline, names: &Names, since: u32) -> Option<String> {
+/// Finds and quotes the last reason that a machine has given after position `since`.
+fn latest_decision(timeline: &Timeline, names: &Names, since: u32) -> Option<(u32, String)> {
     let (system, cast) = (timeline.world().as_system()?, timeline.world().cast());
     let latest = cast.iter().filter_map(|(node, _)| Some((node, system.decisions(node).last()?)));
     let (node, decision) = latest.filter(|(_, it)| it.event > since).max_by_key(|(_, it)| it.event)?;
     let quote = tr!("“{label}”", label = names.in_text(&decision.reason.text));
-    Some(format!("{}: {quote}", names.of(cast.name(node))))
+    Some((decision.event, format!("{}: {quote}", names.of(cast.name(node)))))
 }
 
-/// Returns the last event after position `since` that applies a rule, and either follows from the move there through
-/// messages alone, or is the first after position `oldest` to apply that rule.
+/// Returns the last event after position `since` that is a move, or that applies a rule and either follows from a move
+/// through messages alone, or hasn't been routine since position `oldest`.
 fn latest_news(timeline: &Timeline, oldest: u32, since: u32) -> Option<u32> {
-    let (mut applied, mut consequences, mut news) = (vec![], vec![], None);
-    for number in oldest + 1..=timeline.cursor() {
-        let event = timeline.event(number)?;
-        let is_move = number > since && timeline.action_at(number).is_some();
-        let follows =
-            is_move || event.kind == EventKind::Delivered && consequences.binary_search(&event.cause).is_ok();
+    let events_after =
+        |position: u32| (position + 1..=timeline.cursor()).filter_map(|it| Some((it, timeline.event(it)?)));
+    let mut uses = [0; 1 << u8::BITS];
+    for rule in events_after(oldest).filter_map(|(_, event)| event.rules.last()) {
+        uses[usize::from(rule.0)] += 1;
+    }
+    let max_uses = ((timeline.cursor() - oldest) / ROUTINE_PERIOD).max(1);
+    let is_move = |number: u32| number <= timeline.cursor() && timeline.action_at(number).is_some();
+    let (mut consequences, mut news) = (vec![], Some(since + 1).filter(|number| is_move(*number)));
+    for (number, event) in events_after(since.max(oldest)) {
+        let is_reaction =
+            event.kind == EventKind::Delivered && consequences.binary_search(&event.cause).is_ok();
+        let follows = is_reaction || is_move(number);
         consequences.extend(follows.then_some(number));
-        let Some(rule) = event.rules.last() else { continue };
-        let is_first = !applied.contains(&rule);
-        applied.extend(is_first.then_some(rule));
-        // Once the window has moved on, a rule's first use in it is an accident of where it begins.
-        let is_new = is_first && (oldest == 0 || number > oldest + RECENT_EVENTS / 2);
-        if number > since && (follows || is_new) {
+        if event.rules.last().is_some_and(|rule| follows || uses[usize::from(rule.0)] <= max_uses) {
             news = Some(number);
         }
     }

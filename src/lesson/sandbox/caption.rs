@@ -33,7 +33,7 @@ pub fn view(sandbox: Sandbox) -> View {
     let headline = Memo::new(move |_| sentences.read().first().cloned());
     effect(move |_| headline.get().filter(|_| untrack(|| sandbox.playback.is_playing())).map(announce));
     let text = move || match &sentences.read()[..] {
-        [] => view! { <p>{introduction(sandbox)}</p> },
+        [] if sandbox.demonstrated_dare().is_none() => view! { <p>{introduction(sandbox)}</p> },
         sentences => sentences.iter().map(|text| view! { <p>{text.clone()}</p> }).collect_view(),
     };
     let demonstrated = Memo::new(move |_| Some(sandbox.dares().get(sandbox.demonstrated_dare()?)?.0.clone()));

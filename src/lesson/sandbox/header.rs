@@ -11,7 +11,7 @@ use crate::lesson::playground::dare_list;
 use crate::lesson::prose::blocks;
 use crate::session::{Feature, StepDirection, use_restrictions, use_view_mode};
 use crate::shell::{Heading, MenuItem, More, Overlays, Sheet, keys, present, use_details};
-use crate::ui::widgets::{Icon, ThemeButton, hand_off_focus, popover};
+use crate::ui::widgets::{Icon, ThemeButton, focus_on, popover};
 use crate::ui::*;
 
 /// Renders the header and its sheets. An embed has no [`Heading`], and so no sheets.
@@ -66,8 +66,8 @@ fn title(sandbox: Sandbox, name: Memo<String>, is_embedded: bool) -> View {
 
 fn controls(sandbox: Sandbox) -> View {
     let is_own_page = sandbox.step.is_none();
-    let undo = move |event| {
-        hand_off_focus(&event, ".top", ".reset");
+    let undo = move |_| {
+        focus_on(".top .reset");
         sandbox.undo();
     };
     view! {
@@ -76,7 +76,7 @@ fn controls(sandbox: Sandbox) -> View {
         <span class="grow"></span>
         <button
             type="button" class="btn quiet spare" aria-label=tr!("Undo") title=tr!("Back to the previous run")
-            hidden=move || sandbox.previous.with(Option::is_none) on:click=undo
+            disabled=move || sandbox.previous.with(Option::is_none) on:click=undo
         >
             {Icon::Undo.view()}<span class="word">{tr!("Undo")}</span>
         </button>
@@ -193,12 +193,18 @@ fn about(sandbox: Sandbox) -> View {
     };
     let content = move || {
         match sandbox.step {
-        Some(step) => step.about(),
-        None => sandbox.with_lesson(move |lesson| {
-            let step = &lesson.steps[0];
-            view! { <div class="lesson-prose">{blocks(&step.prose)}</div> {dare_list(player, step.goals.clone())} }
-        }),
-    }
+            Some(step) => step.about(),
+            None => sandbox.with_lesson(move |lesson| {
+                let step = &lesson.steps[0];
+                view! {
+                    <h2>{lesson.title.clone()}</h2>
+                    <div class="lesson-prose">{blocks(&step.prose)}</div>
+                    {dare_list(player, step.goals.clone())}
+                    // Some dares need the controls, and this box covers Settings.
+                    {sandbox.controls(lesson)}
+                }
+            }),
+        }
     };
     popover(
         "sandbox-about",

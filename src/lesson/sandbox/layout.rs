@@ -56,21 +56,15 @@ impl Sandbox {
 
     fn panel(self) -> View {
         let player = self.player;
-        let controls = move |lesson: &Lesson| {
-            lesson.steps[0]
-                .playground
-                .as_ref()
-                .map(|it| control_list(player, it.controls.clone()))
-                .into_view()
-        };
         let chart = move |lesson: &Lesson| {
             let chart = lesson.steps[0].chart.clone();
             chart.map(|it| lazy(tr!("The chart"), move || show_chart(player, it.clone()))).into_view()
         };
         let content = PanelContent {
             figures: self.figures(),
+            search_starts: self.definition.read_value().search_starts.clone(),
             rule_card: Some(Rc::new(move || self.with_lesson(move |it| self.rule_card(it).into_view()))),
-            controls: Some(Rc::new(move || self.with_lesson(controls))),
+            controls: Some(Rc::new(move || self.with_lesson(move |it| self.controls(it)))),
             restart: self.is_editable().then(|| Callback::new(move |it: Scenario| self.restart(&it))),
             defaults: Some(Signal::derive(move || self.defaults())),
             featured_knobs: self.step.map(|step| step.player.lesson().knobs.clone()).unwrap_or_default(),
@@ -91,6 +85,15 @@ impl Sandbox {
             figures.insert(0, (tr!("Figure").to_owned(), kind));
         }
         figures
+    }
+
+    /// Renders the playground's switches and sliders.
+    pub(super) fn controls(self, lesson: &Lesson) -> View {
+        lesson.steps[0]
+            .playground
+            .as_ref()
+            .map(|it| control_list(self.player, it.controls.clone()))
+            .into_view()
     }
 
     fn rule_card(self, lesson: &Lesson) -> Option<View> {
