@@ -11,7 +11,7 @@ test('comparing two branches reports their first difference', { tag: '@core' }, 
   await player.call('seek', { event });
   await player.choose(player.message(message.kind, message.from, message.to).first(), 'Drop');
   await player.act({ script: 'run 200ms' });
-  await expect(player.branches.getByRole('listitem')).toHaveCount(2);
+  await expect((await player.showBranches()).getByRole('listitem')).toHaveCount(2);
 
   await page.getByRole('button', { name: 'Compare', exact: true }).click();
   const tab = page.getByRole('tab', { name: 'Compare', exact: true });
@@ -44,6 +44,7 @@ test('branches can be renamed, selected and collapsed by keyboard', async ({ pag
   await keys.press('ArrowLeft');
   await keys.press('f');
   await keys.press('ArrowRight');
+  await keys.press('b');
   await page.getByRole('button', { name: 'Rename', exact: true }).press('Enter');
   const field = page.getByRole('textbox', { name: /^Name of branch 2/ });
   await expect(field).toBeFocused();

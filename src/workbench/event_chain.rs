@@ -22,6 +22,8 @@ impl ChainItem {
     /// Creates the item for an event.
     pub fn new(timeline: &Timeline, names: &Names, event: u32, relation: impl Into<String>) -> ChainItem {
         let (text, time) = match timeline.event(event).zip(names.narrate(timeline, event)) {
+            // The line of an imported log has neither a headline nor a time.
+            Some((_, line)) if line.headline.is_empty() => (line.text, line.source),
             Some((record, narration)) => (narration.headline, format::timestamp(record.at)),
             None if event > 0 => (tr!("an earlier event").to_owned(), String::new()),
             None => (tr!("the start of the run").to_owned(), format::timestamp(faultline_model::Time::ZERO)),

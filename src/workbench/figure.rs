@@ -33,8 +33,10 @@ fn figure(kind: FigureKind) -> View {
         })?
     });
     let svg = move || frame.with(|frame| frame.as_ref().map(Frame::to_svg).unwrap_or_default());
+    let height =
+        move || format!("{}px", frame.with(|frame| frame.as_ref().map_or(0.0, |frame| frame.height)));
     view! {
-        <div class="panel-figure" node_ref=container prop:innerHTML=svg></div>
+        <div class="panel-figure" style:--height=height node_ref=container prop:innerHTML=svg></div>
         <Show when=move || { width.get() > 0.0 && frame.read().is_none() }><p class="empty-state">{tr!("Nothing yet.")}</p></Show>
     }
 }

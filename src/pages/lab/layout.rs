@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
+use faultline_player::tools::Tool;
 
 use super::workspace::Workspace;
 use super::{cards, code_pane, header, panels};
@@ -29,6 +30,16 @@ pub fn view(workspace: Workspace, heading: Signal<Heading>) -> View {
         workspace.allows(Feature::Faults) && (is_own_run || mode.shows_details())
     });
     effect(move |_| (!has_tools.get()).then(|| tools.choose(None)));
+    // Playback stops whenever the nodes fall quiet, so a fault resumes it. Someone who has paused to drop a message
+    // may want to drop the next one too.
+    effect(move |before: Option<usize>| {
+        let count = workspace.run.with_timeline(|it| it.interventions().len()).unwrap_or(0);
+        let resumes = untrack(|| tools.chosen()).is_some_and(|tool| tool != Tool::Drop);
+        if resumes && before.is_some_and(|before| count > before) {
+            workspace.playback.play();
+        }
+        count
+    });
     view! {
         <div class="app" class:plain=move || !mode.shows_details()>
             {header::view(workspace, sheet)}
@@ -37,11 +48,8 @@ pub fn view(workspace: Workspace, heading: Signal<Heading>) -> View {
                 <div class="pane pane-lesson">{code_pane::view(workspace)}</div>
                 <div class="pane pane-stage">
                     {panels::view(workspace)}
-                    <div class="lab-stage">
-                        <Show when=move || has_tools.get()><Toolbar/></Show>
-                        <Stage/>
-                        <Show when=move || has_tools.get()><ToolStrip/></Show>
-                    </div>
+                    <Stage/>
+                    <Show when=move || has_tools.get()><ToolStrip/><Toolbar/></Show>
                     {cards::view(workspace)}
                 </div>
                 <Show when=move || mode.shows_details()>{lazy(tr!("The panel"), load_details)}</Show>

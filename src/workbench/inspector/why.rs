@@ -1,7 +1,7 @@
 //! The explanation of an event: its rule, its chain of causes, its state changes and its effects.
 //! Browsing the chain doesn't move the cursor.
 
-use faultline_model::{NodeId, format};
+use faultline_model::NodeId;
 use faultline_scene::Names;
 use faultline_sim::{CauseKind, Narration, TextRun, Timeline, cause_chain, effects, rows};
 
@@ -54,9 +54,10 @@ fn explain(timeline: &Timeline, names: &Names, event: u32) -> Option<EventDetail
     let causes = cause_chain(events, event);
     let steps =
         causes.iter().map(|cause| ChainItem::new(timeline, names, cause.event, cause_label(cause.kind)));
+    let ChainItem { text: headline, time, .. } = ChainItem::new(timeline, names, event, "");
     Some(EventDetails {
-        time: format::timestamp(record.at),
-        narration: names.narrate(timeline, event)?,
+        time,
+        narration: Narration { headline, ..names.narrate(timeline, event)? },
         node: names.of(timeline.world().cast().name(record.node)).to_owned(),
         causes: steps.collect(),
         changes: changes(timeline, names, event, record.node),

@@ -14,7 +14,7 @@ use super::trace::Trace;
 pub const STEP_US: u64 = 1_000;
 
 /// The least length of a message on the [`Axis::Sequence`], which leaves room for its label.
-const MESSAGE_US: u64 = 6 * STEP_US;
+pub const MESSAGE_US: u64 = 6 * STEP_US;
 /// The space on that axis before an event that isn't the end of a message.
 const PAUSE_US: u64 = 3 * STEP_US;
 

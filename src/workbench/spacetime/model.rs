@@ -10,7 +10,7 @@ use faultline_sim::{
     Action, Causality, Event, EventKind, InFlightMessage, Intervention, NodeView, Scenario, Timeline,
 };
 
-use super::axis::{Axis, next_in_sequence};
+use super::axis::{Axis, MESSAGE_US, next_in_sequence};
 use super::clocks::Clocks;
 use super::drawing::ArrowStyle;
 use super::palette::Palette;
@@ -193,7 +193,9 @@ impl DiagramModel {
         let ended = next_in_sequence(&self.trace, Some(sent));
         let arrow =
             Arrow { msg, from, to, sent, ended, event: 0, cause, kind: u16::MAX, outcome: Outcome::Arrived };
-        (!is_left_out && !self.trace.has_ended(msg)).then_some(arrow)
+        // A message that has waited this long would cross everything that has happened since.
+        let is_overdue = ended.since(sent).0 > 2 * MESSAGE_US;
+        (!is_left_out && !is_overdue && !self.trace.has_ended(msg)).then_some(arrow)
     }
 
     /// Returns the position of an event on the axis, or of the start if there is no such event.
