@@ -1,5 +1,6 @@
 //! The lesson's contribution to the stage: the cast, the banner and the notes.
 
+mod outage;
 mod past;
 
 use faultline_course::{Lesson, Note, NoteAnchor, OutcomeRule, Settings, Step};
@@ -55,6 +56,14 @@ pub(crate) fn of_run(cx: &Context, task: Option<&TaskState>, timeline: &Timeline
     } else {
         annotate(step, run, timeline, is_at_end, is_secret)
     };
+    if staging.casting.has_tools
+        && let Some(banner) = &mut overlay.banner
+        && let Some(SystemVerdict { tone, text, nodes }) =
+            outage::verdict(banner.tone, &staging.casting, timeline)
+    {
+        *banner = Banner { tone, text, ..Banner::default() };
+        overlay.outlines = nodes.into_iter().map(|node| (node, tone)).collect();
+    }
     // A healthy system is no success for a learner who is trying to break it.
     if task.is_some()
         && phase == Phase::Solve

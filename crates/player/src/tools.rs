@@ -4,6 +4,7 @@
 //! stay right after a rewind.
 
 use faultline_course::moves::{OpenMove, clock_error};
+use faultline_course::sandbox::Sandbox;
 use faultline_i18n::tr;
 use faultline_model::NodeId;
 use faultline_scene::{Casting, Gesture, Handle, Overlay, Target};
@@ -90,6 +91,13 @@ pub struct ClockUse {
     pub skews_offset: bool,
 }
 
+impl ClockUse {
+    pub fn of(sandbox: &Sandbox) -> ClockUse {
+        let (sentence, offsets) = (sandbox.clocks.clone(), sandbox.offsets.clone());
+        ClockUse { sentence, offsets, skews_offset: sandbox.skews_offset }
+    }
+}
+
 /// One of the two ways in which a clock can be wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClockSetting {
@@ -159,8 +167,6 @@ impl Toolbox<'_> {
             _ => false,
         });
         overlay.handles.extend(self.handles());
-        // Messages stay where they are during a pause, instead of lining up for a tap.
-        overlay.held_at = None;
         if self.tool == Some(Tool::Partition) {
             overlay.tappable = self.machines().map(|node| Target::Node(node.node)).collect();
         }

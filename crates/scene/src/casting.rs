@@ -118,8 +118,9 @@ impl Casting {
     /// gets none, unlike one with a role in the protocol, such as a proposer.
     pub fn takes_tools(&self, node: &NodeView) -> bool {
         let part = self.part(node);
-        let is_user =
-            node.cast_role == "client" && part.screen.is_some() && !self.fallible_screens.contains(&node.id);
+        // A figure on the stage leaves a screen no room to spare.
+        let is_onlooker = node.is_client && (node.cast_role == "client" || self.figure.is_some());
+        let is_user = is_onlooker && part.screen.is_some() && !self.fallible_screens.contains(&node.id);
         part.hidden != Some(true) && !is_user
     }
 

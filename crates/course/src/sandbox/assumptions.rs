@@ -56,9 +56,12 @@ impl Assumption {
 
 /// Returns `true` unless the default situation runs a variant of the protocol that doesn't make this claim.
 fn applies(claim: &Claim, spec: &Spec, default: &Lesson) -> bool {
-    let is_variant = |knob: &KnobInfo| {
-        !matches!(knob.knob.kind, KnobKind::Rule { .. }) && !starts_within(claim, knob, default)
+    let selects_variant = |knob: &KnobInfo| match knob.knob.kind {
+        KnobKind::Rule { .. } => false,
+        KnobKind::Flag | KnobKind::Choice { .. } => true,
+        _ => !matches!(claim.goal, Goal::Safety(_)),
     };
+    let is_variant = |knob: &KnobInfo| selects_variant(knob) && !starts_within(claim, knob, default);
     !spec.info.knobs.iter().any(is_variant)
 }
 
@@ -85,8 +88,15 @@ fn breaches(claim: &Claim, spec: &Spec, default: &Lesson) -> Vec<(Breach, &'stat
             text,
         ))
     };
-    let faults =
-        claim.excluded.iter().filter_map(|hazard| Some((Breach::Fault(hazard.clone()), describe(hazard)?)));
+    // For progress, the tests exclude any fault that would be too much if it were repeated.
+    let is_exact = |hazard: &&Hazard| {
+        claim.goal != Goal::Progress || matches!(hazard, Hazard::MajorityDown | Hazard::FailedOneIn(_))
+    };
+    let faults = claim
+        .excluded
+        .iter()
+        .filter(is_exact)
+        .filter_map(|hazard| Some((Breach::Fault(hazard.clone()), describe(hazard)?)));
     spec.info.knobs.iter().filter_map(of_knob).chain(faults).collect()
 }
 

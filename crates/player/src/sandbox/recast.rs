@@ -29,6 +29,10 @@ pub(super) fn recast(lesson: &mut Lesson, old: &Cast, new: &Cast) {
     rules.hidden.iter_mut().for_each(|(key, _)| rename(key));
     rules.requests.iter_mut().flat_map(|it| [&mut it.by, &mut it.at, &mut it.run]).for_each(rename);
     let is_gone = |word: &str| old.find(word).is_some() && new.find(word).is_none();
+    if old.iter().any(|(_, it)| is_gone(&it.name) && counterpart(&it.name).is_some()) {
+        // A condition on a node that has been renamed would never hold.
+        rules.requests.iter_mut().for_each(|request| request.when = None);
+    }
     let can_run = |script: &str| !script.split(|c: char| !c.is_alphanumeric()).any(is_gone);
     rules.requests.retain(|request| can_run(&request.run));
     playground.controls.retain(|it| can_run(&it.run) && it.values.iter().all(|value| can_run(&value.value)));

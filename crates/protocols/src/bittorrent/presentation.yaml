@@ -34,6 +34,7 @@ sandbox:
   clocks: Clocks pace the announcements, the uploads and each choice of whom to serve. The time of day doesn’t matter.
   figures: { Pieces: logs }
   about: Peers download a file’s four pieces from the seed and from each other. Can they finish without the seed?
+  words: { messages: { Begin: "", Bitfield: "", Cancel: "", Handshake: "", Have: "" } }
   situations:
     - { title: The seed goes offline, dare: no-seed, until: run until peers }
     - { title: A free rider, dare: free-ride, until: run }

@@ -51,8 +51,10 @@ rules:
       safety: true
 sandbox:
   clocks: Cached values don’t expire here, so no clock will ever remove a stale one.
+  layout: { map: { wide: ["App Cache .", "App Database"], tall: ["App Cache", "App Database"] } }
   figures: { Copies: logs }
   about: The app reads a score from the cache, and refills it after a miss. Change the score, and drop the Delete.
+  cast: { cache: { shows: [score] }, database: { shows: [score] } }
   situations:
     - { title: A stale score in the cache, dare: poison }
     - { title: A lost Delete, dare: beat-the-leases, until: run 3s }

@@ -60,7 +60,7 @@ rules:
       when: { reads: any }
       safety: true
 sandbox:
-  clocks: The master times its pings, so a fast clock there can remove healthy servers from the chain.
+  clocks: The master’s clock decides when a silent server has failed, and the chain is safe only if that is never wrong.
   sizes: [2, 3, 4]
   figures: { Logs: logs }
   about: Each of Ana’s writes passes from head to tail. Bo reads the head, and Cleo the tail.

@@ -17,6 +17,7 @@ pub(super) fn judge(
     let (id, machine) = machines.max_by_key(|&(id, _)| offset(id).abs())?;
     let (node, error) = (global.name(id), format_offset(offset(id).abs()));
     let bound = machine.bound((global.clock)(id).local(global.now), global.params);
+    let server_error = (global.clock)(server).offset(global.now).abs();
     let (tone, text) = match bound {
         Some(bound) if offset(id).unsigned_abs() > bound.0 => {
             (Tone::Bad, tr!("{node} is off by {error}, more than its error bound"))
@@ -27,6 +28,10 @@ pub(super) fn judge(
         None => (Tone::Neutral, tr!("{node} hasn’t synchronized its clock yet")),
         _ if offset(id) >= LARGE_ERROR_US => (Tone::Warn, tr!("{node} is {error} ahead, and can’t tell")),
         _ if offset(id) <= -LARGE_ERROR_US => (Tone::Warn, tr!("{node} is {error} behind, and can’t tell")),
+        _ if server_error >= LARGE_ERROR_US => (
+            Tone::Warn,
+            tr!("{node} trusts a server that is off by {error}", error = format_offset(server_error)),
+        ),
         Some(bound) => {
             let bound = format_offset(bound.0 as i64);
             return Some(all_clear(global, tr!("{node} is on time, and sure to within {bound}")));

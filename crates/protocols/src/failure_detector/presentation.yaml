@@ -27,8 +27,6 @@ sandbox:
   clocks: Clocks pace the heartbeats and time the silence, so a slow sender or a fast monitor can raise a false alarm.
   figures: { Heartbeats: pulses }
   about: Each heartbeat refills a bar, and an empty bar raises an alarm. Can the monitor tell a pause from a crash?
-  requests:
-    - { id: beat, by: A, label: Beat, run: beat }
   situations:
     - { title: A false alarm, dare: frame }
     - { title: An unnoticed crash, dare: hide, until: run }

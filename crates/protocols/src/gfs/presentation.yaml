@@ -95,6 +95,7 @@ rules:
       safety: true
 sandbox:
   clocks: Clocks time the heartbeats, the primary’s lease, and how long a client remembers where a chunk is.
+  layout: { map: { wide: ["Master . S1 S2", "Ana . S3 S4"], tall: ["Ana Master S1", ". . S2", "S4 S3 ."] } }
   sizes: [3, 4, 5]
   figures: { Copies: logs }
   situations:

@@ -205,14 +205,18 @@ pub(super) fn display_value(value: &Option<Symbol>) -> &str {
     value.as_deref().unwrap_or("deleted")
 }
 
-/// Plots the spread of a single update: how many sites had it at the end of each round. The curve ends at
-/// the last round that informed a site.
+/// Plots the spread of the latest update: how many sites had it at the end of each round, counting from the one in
+/// which it was made. The curve ends at the last round that informed a site.
 fn spread_by_round(global: GlobalRef<'_, '_>) -> Curve {
     /// Later rounds are left out, since anti-entropy can take days to reach a site.
     const MAX_ROUNDS: u64 = 100;
-    let informed = global.nodes().filter(|(_, site, _)| !site.store.is_empty());
-    let rounds: Vec<u64> =
+    let newest = |site: &Gossip| site.store.values().map(|entry| entry.timestamp).max();
+    let latest = global.nodes().filter_map(|(_, site, _)| newest(site)).max();
+    let informed = global.nodes().filter(|(_, site, _)| latest.is_some() && newest(site) == latest);
+    let mut rounds: Vec<u64> =
         informed.map(|(id, ..)| global.display(id).updated_at.0 / global.params.round.0).collect();
+    let first = rounds.iter().copied().min().unwrap_or(0);
+    rounds.iter_mut().for_each(|round| *round -= first);
     let last = rounds.iter().copied().fold(0, u64::max).min(MAX_ROUNDS);
     let limit = global.cast.len() as u64;
     Curve {

@@ -45,12 +45,14 @@ rules:
     - { id: grace, text: "Also wait out a grace period, long enough for any older copy in flight to arrive", unless: { grace: 0s }, indent: true, safety: true }
 sandbox:
   clocks: Clocks pace the rounds and stamp the updates, so an update from a clock that is behind can lose to an older one.
-  sizes: [4, 5, 6, 7, 8]
+  sizes: [3, 4, 5, 6, 7]
   figures: { Spread: curve, Copies: logs }
   title: An update spreads
   about: Every round, each server that has the update tells a random peer. Try to keep it from reaching everyone.
   requests:
     - { id: update, by: S1, label: Update, run: write k1=$, values: [news, sale, party, storm] }
+  layout: cluster
+  words: { roles: { infective: "" }, messages: { push: "{value}", news: "" } }
   situations:
     - title: A server is cut off
       about: S5 has missed several updates. Heal the network, and it catches up.

@@ -47,6 +47,7 @@ sandbox:
   figures: { Timestamps: stamps }
   title: Clocks that agree
   about: Ana and Bo pick a color, and the later timestamp wins. Set one clock ahead, and let them both pick again.
+  words: { messages: { write: "{value}", answer: "{value}" } }
   situations:
     - title: A write from the future
       about: Oslo’s clock is 15 seconds ahead, and Ana has just written. Pick blue for Bo.

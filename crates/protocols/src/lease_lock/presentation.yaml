@@ -63,9 +63,16 @@ sandbox:
   title: Taking turns
   about: Two workers take turns under a five-second lease. Speed up the lock’s clock, or pause the holder.
   set: { retry: 1200ms }
+  before: |
+    invoke A lock
+    run 1100ms
+    invoke A write notes
+    run 1100ms
+    workload closed 1 think 1s timeout 3600s lock 50% write=draft,edits,final 50%
   requests:
-    - { id: save-a, by: A, label: Save, run: write $, values: [draft, edits, final] }
-    - { id: save-b, by: B, label: Save, run: write $, values: [draft, edits, final] }
+    - { id: save-a, by: A, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: A, path: role, is: holder } }, { not: { operation: { process: A, result: open } } }] } }
+    - { id: save-b, by: B, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: B, path: role, is: holder } }, { not: { operation: { process: B, result: open } } }] } }
+  words: { roles: { holder: holder }, messages: { written: OK } }
   situations:
     - title: A paused holder
       about: A’s lease ran out while it was paused, and it doesn’t know. Resume it.

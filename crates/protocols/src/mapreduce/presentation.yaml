@@ -55,9 +55,10 @@ rules:
       when: { re-execution: on }
       safety: true
 sandbox:
-  clocks: The coordinator times its pings and each task, so a fast clock there reruns work that was going well.
+  clocks: The coordinator times its pings and each task, so a fast clock there can rerun work that was going well.
   sizes: [2, 3, 4, 5]
   figures: { Tasks: logs }
+  cast: { worker: { shows: [task] } }
   situations:
     - { title: A worker crashes, dare: redo, until: run }
     - { title: A straggler, dare: backup, until: run 2s }

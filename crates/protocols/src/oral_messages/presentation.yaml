@@ -11,6 +11,7 @@ rules:
     - { id: tie, text: "Follow the majority. On a tie, _", cites: [decide], knob: tie, choices: { retreat: retreat, commander: follow HQ } }
 sandbox:
   clocks: Clocks end each round, and a message that hasn’t come by then counts as “retreat”.
+  layout: ring
   figures: { Votes: tally }
   about: You’re headquarters, and a traitor. Give each general an order. They compare notes and follow the majority.
   situations:

@@ -71,10 +71,12 @@ rules:
     - { id: resend, text: "After a failover, resend unsaved writes", cites: [resend], when: { resend: "on" } }
 sandbox:
   clocks: Clocks time the heartbeats, so a fast one can cause a needless failover. The disk still picks only one winner.
+  layout: { map: { wide: [". North .", "Ana . D", ". South ."] } }
   figures: { Logs: logs }
   about: North copies Ana’s photos to South. When heartbeats stop, the first server to claim the disk carries on alone.
   requests:
     - { id: save, by: Ana, label: Save, run: write k1=$, values: [cat, dog, cow, fox] }
+  cast: { server: { shows: [value] } }
   situations:
     - { title: The backup crashes, dare: backup-crashes, until: run }
     - { title: The primary is cut off, dare: halt-the-primary, until: run }

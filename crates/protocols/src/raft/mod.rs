@@ -395,7 +395,7 @@ operations! {
         /// Adds an item to a comma-separated list unless it's already there, and returns the list.
         Append(key: Symbol, value: Symbol) = "append {key} {value}", "append list milk" for "lesson";
         /// A write that a pipelining client sends to the given server, whichever one it believes is the leader.
-        WriteAt(server: ServerName, key: Symbol, value: Symbol) = "write at {server} {key}={value}", "write at S1 list=cake", "Write to a server"
+        WriteAt(server: ServerName, key: Symbol, value: Symbol) = "write at {server} {key}={value}", "write at S1 list=cake", "Add"
             for "directed" workload "write at {server} {key}={value}";
     }
 }

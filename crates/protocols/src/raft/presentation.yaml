@@ -143,9 +143,9 @@ sandbox:
     fire S1 election
     run 50ms
     invoke C1 write list=milk
-    run 70ms
+    run 140ms
   requests:
-    - { id: add-item, by: C1, label: Add item, run: write list=$, values: [milk, eggs, tea, jam, rice, figs, salt, oats, kale, tuna] }
+    - { id: add-item, by: C1, label: Add item, run: write list=$, values: [milk, eggs, tea, jam, rice, bread, figs, salt, oats, kale, tuna] }
   situations:
     - title: A split vote
       about: The leader has crashed, and S2 and S5 have two votes each. Random timeouts will break the tie.
@@ -160,3 +160,4 @@ sandbox:
       script: figure-8
       until: "# (d)"
       set: { clients: 1, latency: constant 10ms }
+      then: [run 12ms]

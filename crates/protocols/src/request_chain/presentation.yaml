@@ -61,11 +61,11 @@ rules:
       knob: photo-size
       choices: { 200000: shrunk to 0.2 MB, 400000: shrunk to 0.4 MB, 600000: shrunk to 0.6 MB, other: as it is }
 sandbox:
-  clocks: Clocks only drive timeouts, and this page has none unless you set one.
+  clocks: "Clocks are used for nothing: these calls have no timeouts, so a lost message means waiting forever."
   figures: { Requests: lanes }
   about: Ana keeps reloading a page of three photos. Drop one message, and see what happens to the page.
   requests:
     - { id: reload, by: Ana, label: Reload, run: load }
   situations:
     - { title: A lost reply, dare: hang }
-    - { title: A distant photo server, dare: far-and-fast, until: run }
+    - { title: A distant photo server, dare: far-and-fast }

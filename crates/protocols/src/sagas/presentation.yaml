@@ -72,7 +72,8 @@ rules:
       safety: true
     - { id: release, text: "Treat Release and Reserve just like Refund and Charge", safety: true }
 sandbox:
-  clocks: The orchestrator times each reply, so a fast clock there cancels orders that would have succeeded.
+  clocks: The orchestrator times each reply, so a fast clock there can cancel orders that would have succeeded.
+  layout: { map: { wide: [". . Stock", "Ana Orchestrator Payment", ". . Shipping"], tall: ["Ana . Orchestrator .", "Stock Payment Shipping"] } }
   figures: { Steps: logs }
   about: Ana keeps ordering lamps. If a service replies too late, the orchestrator undoes the order. Drop a reply.
   requests:

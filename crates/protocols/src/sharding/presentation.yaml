@@ -58,6 +58,7 @@ rules:
     - { id: match, text: Accept “done” only with the current move’s number, cites: [publish], indent: true, safety: true }
 sandbox:
   clocks: Clocks pace the load and time its deadlines and retries. The map alone decides who owns a shard.
+  layout: { map: { wide: ["Ana Map S1", ". . . S2 .", "Ana . S3"], tall: ["Ana Map", "S1 S2 S3"] } }
   figures: { Shards: logs }
   about: Each server owns a range of names, and can take 10 writes per second. Move a range in Settings.
   situations:

@@ -52,6 +52,7 @@ sandbox:
   clocks: The order comes from sequence numbers, not times. Clocks only decide when to retry.
   figures: { Logs: logs }
   about: Deposits keep arriving at two replicas of one account. Oslo numbers them, so that both use the same order.
+  cast: { replica: { shows: [balance] } }
   situations:
     - { title: The sequencer is down, dare: stop-the-bank }
     - { title: No agreed order, dare: diverge, until: run }

@@ -87,6 +87,8 @@ sandbox:
   figures: { Accounts: locks }
   title: Two healthy banks
   about: A transfer must happen at both banks or at neither. Send some money, and crash the coordinator after the votes.
+  cast: { participant: { shows: [balance] } }
+  words: { messages: { acknowledge: Ack } }
   situations:
     - title: A crashed coordinator
       about: Both banks have voted yes, so neither may decide alone. Restart the coordinator to unlock them.

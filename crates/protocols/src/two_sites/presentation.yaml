@@ -38,7 +38,7 @@ rules:
     - { id: first, text: The first replica _, cites: [first-cut-off], knob: first-site, choices: { wait: waits, answer: answers alone }, safety: true }
     - { id: other, text: The other replica _, cites: [other-cut-off], knob: other-sites, choices: { wait: waits, answer: answers alone }, safety: true }
 sandbox:
-  clocks: A site’s clock decides when it stops expecting an answer, so a fast one takes a slow link for a partition.
+  clocks: A site’s clock decides when it stops expecting an answer, so a fast one can take a slow link for a partition.
   about: Ana writes at one site, and Bo reads at the other. Each checks with the other before it answers. Partition them.
   situations:
     - { title: Only one side answers, dare: one-side }

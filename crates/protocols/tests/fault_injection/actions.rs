@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
 use faultline_catalog::KnobInfo;
-use faultline_model::{Bandwidth, Cast, Clock, Correction, Duration, Kind, Latency, MsgId, NodeId};
+use faultline_model::{Bandwidth, Cast, Clock, Correction, Duration, Latency, MsgId, NodeId};
 use faultline_sim::{Action, AnyWorld, Disk, Pace, Run, Scenario, Status, Workload};
 
 use crate::random::Random;

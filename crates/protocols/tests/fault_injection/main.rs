@@ -36,8 +36,6 @@ const SAMPLE_SEEDS: u64 = 48;
 macro_rules! survives_faults {
     ($($module:ident $protocol:ident $slug:literal;)+) => {$(
         mod $module {
-            use crate::Spec;
-
             #[test]
             fn keeps_its_claims() {
                 crate::check(&crate::claims::load($slug));
