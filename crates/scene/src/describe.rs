@@ -54,6 +54,10 @@ pub fn describe(
         elapsed_since: casting.elapsed.then_some(overlay.start),
         ..Scene::default()
     };
+    if casting.has_tools {
+        // Machines decide all the time in the sandbox, and their reasons would bury its messages.
+        scene.reasons = Vec::from_iter(scene.reasons.pop());
+    }
     for handle in &mut scene.handles {
         handle.hue = casting.color_of(&[&handle.text, &handle.text.to_ascii_lowercase()]);
     }
@@ -347,7 +351,7 @@ fn value(cell: &Cell, casting: &Casting) -> Option<Value> {
             None => Value::Text(text),
         },
         // The sandbox's panel has the large view of the state.
-        Drawing::Tiles(cards) if casting.has_tools && casting.figure.is_none() && cards.len() == 1 => {
+        Drawing::Tiles(cards) if casting.has_tools && cards.len() == 1 => {
             Value::Chips(vec![colored(&cards[0], casting)])
         }
         Drawing::Tiles(cards) => Value::Tiles(cards.iter().map(|card| colored(card, casting)).collect()),

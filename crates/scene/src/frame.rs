@@ -612,6 +612,9 @@ impl Frame {
             None => (point(head.x - width / 2.0 - 6.0, row.center().y), width, row.center()),
         };
         let bounds = Rect::around(center, width, height);
+        let covers_legend =
+            layout.regions.legend.is_some_and(|legend| legend.inflated(-0.5).overlaps(bounds));
+        let bounds = if covers_legend { bounds.kept_inside(row) } else { bounds };
         if row.overlaps(bounds) {
             let bounds = entry.map_or(bounds, |entry| entry.bounds);
             return Some(Item { is_solid: false, ..controls::screen_button(handle, node, bounds, font) });

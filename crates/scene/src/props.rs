@@ -172,12 +172,17 @@ impl PropNeeds {
             half_width = half_width.max(props.reach + margin);
             let is_stacked = props.buttons.iter().filter(|&&it| it).count() > 2;
             body = body.max(if is_stacked { MIN_HANDLE_DISTANCE } else { 0.0 } + 2.0 * BUTTON_MARGIN);
-            if props.is_roomy() && !self.caption.is_empty() {
+            // A timer's caption would otherwise run into the bubbles.
+            if props.is_roomy() && (!self.caption.is_empty() || self.bubbles.count() > 0) {
                 head = head.max(CAPTION_HEIGHT);
                 half_width = half_width.max(props.crown_reach() + CAPTION_FONT.width(&self.caption));
             }
         } else if has_timer_face {
             half_width = half_width.max(props.reach + radius + 2.0);
+        }
+        if self.takes_tools && self.bubbles.count() > 0 {
+            // A small button keeps a finger's distance from the bubble above it.
+            head = head.max(BUTTON_MARGIN - radius - 2.0);
         }
         let mut foot = if art < MIN_ART { 0.0 } else { art * 0.06 };
         if stance == Stance::OnDisc {

@@ -115,7 +115,13 @@ impl Frame {
     fn badge(&self, layout: &Layout, node: &Node) -> Option<Item> {
         let body = self.body(layout, node.id)?;
         let width = BADGE_HEIGHT + BADGE_FONT.width(&node.clock_badge) + 7.0;
-        let feet = point(body.center().x, body.bottom() - BADGE_HEIGHT * 0.3);
+        // It mustn't hide a screen's button, or a drawing as small as those in a figure.
+        let drop = match node.screen {
+            Some(_) => 0.0,
+            None if body.height < 2.0 * BADGE_HEIGHT => 0.6,
+            None => -0.2,
+        };
+        let feet = point(body.center().x, body.bottom() + BADGE_HEIGHT * drop);
         let bounds =
             Rect::around(feet, width, BADGE_HEIGHT).kept_inside(rect(0.0, 0.0, self.width, self.height));
         let (mut pen, mut rest) = (Pen::default(), rect(0.0, 0.0, width, BADGE_HEIGHT));

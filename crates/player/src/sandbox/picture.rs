@@ -6,8 +6,8 @@ use faultline_scene::{Node, NodeMap, Part, Scene, is_panel_figure};
 use crate::prepare::prepare_setup;
 use crate::staging::bare_scene;
 
-/// The most servers that stand in a column between two clients.
-const MAX_COLUMN: usize = 7;
+/// The most servers side by side on a phone.
+const MAX_ABREAST: usize = 4;
 
 /// Returns a one-step playground as the sandbox shows it.
 ///
@@ -74,29 +74,34 @@ fn template_for(Scene { nodes, links, .. }: &Scene) -> Arrangement {
     match (&clients[..], &servers[..]) {
         ([left, right], [first, second]) => {
             let [left, first, second, right] = [left, first, second, right].map(|node| &node.key);
-            let wide = vec![format!(". {first} . {second} ."), format!("{left} {right}")];
-            Arrangement::Map(NodeMap {
-                wide,
-                tall: vec![format!("{first} {second}"), format!("{left} {right}")],
-            })
+            let clients = format!("{left} {right}");
+            let wide = vec![format!(". {first} . {second} ."), clients.clone()];
+            Arrangement::Map(NodeMap { wide, tall: vec![format!("{first} {second}"), clients] })
         }
-        ([left, right], [_, _, _, ..]) if are_peers && !are_linked && servers.len() <= MAX_COLUMN => {
-            let wide =
-                servers.iter().map(|server| format!("{} {} {}", left.key, server.key, right.key)).collect();
-            // A phone has room for messages only if both clients are on one side.
-            let client = |row: usize| match row {
-                0 => &left.key,
-                _ if row + 1 == servers.len() => &right.key,
-                _ => ".",
-            };
-            let tall = servers
-                .iter()
-                .enumerate()
-                .map(|(row, server)| format!("{} {}", client(row), server.key))
-                .collect();
-            Arrangement::Map(NodeMap { wide, tall })
+        ([left, right], _) if are_peers && suits(&Arrangement::Cluster, nodes) => {
+            Arrangement::Map(between_clients([left, right], &servers, are_linked))
         }
         _ if are_peers && are_linked && suits(&Arrangement::Cluster, nodes) => Arrangement::Cluster,
         _ => Arrangement::Auto,
     }
+}
+
+/// Places servers that two clients share: in a column between them, or else in a row below them, which leaves room for
+/// the servers' own messages.
+fn between_clients([left, right]: [&Node; 2], servers: &[&Node], are_linked: bool) -> NodeMap {
+    let line = |nodes: &[&Node]| nodes.iter().map(|node| node.key.as_str()).collect::<Vec<_>>().join(" ");
+    let clients = line(&[left, right]);
+    let wide = match are_linked || servers.len() > MAX_ABREAST {
+        true => vec![format!(". {clients} ."), line(servers)],
+        false => servers.iter().map(|server| line(&[left, server, right])).collect(),
+    };
+    let tall = if servers.len() <= MAX_ABREAST {
+        vec![clients, line(servers)]
+    } else {
+        // Those that a phone's bottom row can't hold stand between the clients in pairs.
+        let (upper, bottom) = servers.split_at(servers.len() - (MAX_ABREAST - 1));
+        let (top, middle) = upper.split_at(2);
+        vec![line(&[&[left], top, &[right]].concat()), format!(". {} .", line(middle)), line(bottom)]
+    };
+    NodeMap { wide, tall }
 }

@@ -62,8 +62,13 @@ fn include(needs: &mut Requirements, figure: &Figure, scene: &Scene) -> bool {
 fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
     let (bounds, _, needs) = layout.figure.as_ref()?;
     let mut area = *bounds;
+    let vacancy = match needs.vacancy() {
+        // The tools' handles need the corner too.
+        Vacancy::Corner(_) if scene.has_tools => Vacancy::Corner(0.0),
+        other => other,
+    };
     let inset = user(scene)
-        .and_then(|node| Some((node, (screen::renderer()?.draw_inset)(node, &mut area, needs.vacancy())?)));
+        .and_then(|node| Some((node, (screen::renderer()?.draw_inset)(node, &mut area, vacancy)?)));
     let (mut items, mut hosted) = match scene.figure.as_ref()? {
         Figure::Ring(ring) => {
             needs.draw_ring(scene, ring, area, inset.as_ref().map(|(_, screen)| screen.bounds))

@@ -156,6 +156,10 @@ impl Composer<'_> {
             _ if self.canvas.is_phone() && *self.arrangement == Arrangement::Cluster => {
                 self.canvas.height * 0.47
             }
+            // Beside a figure, the ground around the screen is all that the Heal button has.
+            _ if self.canvas.is_phone() && self.needs.has_tools && self.needs.figure.is_some() => {
+                self.canvas.height * 0.5
+            }
             _ if self.canvas.is_phone() => f64::INFINITY,
             _ if let Some(screen) = earlier.find(|it| it.user.is_none()) => screen.size.y,
             0 => f64::INFINITY,

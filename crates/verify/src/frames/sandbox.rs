@@ -27,9 +27,10 @@ const TICK_MS: f64 = 250.0;
 /// The room that the sandbox's page has in a window.
 #[derive(Clone, Copy, Debug)]
 pub struct Room {
-    /// The window.
+    /// The browser's window.
     pub window: Window,
-    stage: Canvas,
+    /// The room for the picture.
+    pub stage: Canvas,
     figure_width: f64,
 }
 
@@ -80,11 +81,7 @@ pub fn draw(sandbox: &Sandbox, scenario: &Scenario, rooms: &[Room]) -> Result<Ve
     let driver = Driver::new(&lesson, 0)?;
     let mut tour = Tour {
         sandbox,
-        clocks: ClockUse {
-            offsets: sandbox.offsets.clone(),
-            skews_offset: sandbox.skews_offset,
-            ..ClockUse::default()
-        },
+        clocks: ClockUse::of(sandbox),
         needs: driver.player.staged_scene(&driver.timeline).0.requirements,
         rooms: rooms.iter().map(|&room| (room, Planner::default())).collect(),
         pictures: vec![],

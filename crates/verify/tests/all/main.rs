@@ -13,6 +13,7 @@ mod pictures;
 mod puzzles;
 mod rule_card;
 mod sandbox;
+mod sandbox_frames;
 mod schema;
 mod screens;
 mod text_fit;

@@ -2,11 +2,9 @@
 
 use std::sync::Arc;
 
-use faultline_course::sandbox::Sandbox;
 use faultline_course::{Arrangement, Lesson, content};
 use faultline_scene::{MAIN_WINDOWS, Planner, WINDOWS};
-use faultline_sim::Scenario;
-use faultline_verify::frames::{self, DefectGroup, Part, Standard, sandbox};
+use faultline_verify::frames::{self, DefectGroup, Part, Standard};
 use faultline_verify::pictures;
 
 const MODEL_LESSONS: [&str; 6] =
@@ -103,33 +101,4 @@ fn full_frames_match_the_record() {
     let is_current =
         pictures::summary(&pictures::draw_all().unwrap()) == content::read_content_file("pictures.txt");
     assert!(is_current, "content/pictures.txt is out of date: run `cargo xtask pictures`");
-}
-
-fn assert_sandboxes_fit(scenarios: fn(&Sandbox) -> Vec<(String, Scenario)>, rooms: &[sandbox::Room]) {
-    let check = |source: &content::SandboxSource| {
-        let mut failures = vec![];
-        for (title, scenario) in scenarios(&source.sandbox) {
-            let defects = sandbox::defects(&sandbox::draw(&source.sandbox, &scenario, rooms).unwrap());
-            failures.extend(defects.iter().map(|group| format!("{} ({title}): {group}", scenario.protocol)));
-        }
-        failures
-    };
-    let sources = content::sandbox_sources(pictures::all_content().unwrap().iter()).unwrap();
-    assert_eq!(sources.len(), faultline_catalog::protocols().len());
-    let failures = content::in_parallel(&sources, check).concat();
-    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
-}
-
-#[test]
-fn every_sandbox_fits_a_laptop_and_a_phone() {
-    let [laptop, phone, _] = sandbox::ROOMS;
-    assert_sandboxes_fit(sandbox::situations, &[laptop, phone]);
-}
-
-#[test]
-#[ignore = "slow"]
-fn full_frames_fit_every_sandbox_in_an_embed_and_with_the_fewest_and_most_servers() {
-    let [.., embed] = sandbox::ROOMS;
-    assert_sandboxes_fit(sandbox::situations, &[embed]);
-    assert_sandboxes_fit(sandbox::extreme_sizes, &sandbox::ROOMS);
 }

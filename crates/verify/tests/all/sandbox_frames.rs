@@ -1,0 +1,123 @@
+//! Checks the sandbox's stage and the figures in its panel.
+
+use std::sync::Arc;
+
+use faultline_course::sandbox::Sandbox;
+use faultline_course::{Lesson, content};
+use faultline_model::NodeId;
+use faultline_player::rehearsal::Driver;
+use faultline_player::sandbox::of_step;
+use faultline_scene::{Frame, Gesture, Item, Key, check};
+use faultline_sim::Scenario;
+use faultline_verify::frames::{self, sandbox};
+use faultline_verify::pictures;
+
+fn assert_sandboxes_fit(scenarios: fn(&Sandbox) -> Vec<(String, Scenario)>, rooms: &[sandbox::Room]) {
+    let check = |source: &content::SandboxSource| {
+        let mut failures = vec![];
+        for (title, scenario) in scenarios(&source.sandbox) {
+            let defects = sandbox::defects(&sandbox::draw(&source.sandbox, &scenario, rooms).unwrap());
+            failures.extend(defects.iter().map(|group| format!("{} ({title}): {group}", scenario.protocol)));
+        }
+        failures
+    };
+    let sources = content::sandbox_sources(pictures::all_content().unwrap().iter()).unwrap();
+    assert_eq!(sources.len(), faultline_catalog::protocols().len());
+    let failures = content::in_parallel(&sources, check).concat();
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+#[test]
+fn every_sandbox_fits_a_laptop_and_a_phone() {
+    let [laptop, phone, _] = sandbox::ROOMS;
+    assert_sandboxes_fit(sandbox::situations, &[laptop, phone]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn full_frames_fit_every_sandbox_in_an_embed_and_with_the_fewest_and_most_servers() {
+    let [.., embed] = sandbox::ROOMS;
+    assert_sandboxes_fit(sandbox::situations, &[embed]);
+    assert_sandboxes_fit(sandbox::extreme_sizes, &sandbox::ROOMS);
+}
+
+#[test]
+#[ignore = "slow"]
+fn full_frames_fit_the_details_of_every_step() {
+    let defects = |lesson: &Lesson| {
+        let (lesson, mut failures) = (Arc::new(lesson.clone()), vec![]);
+        for step in (0..lesson.steps.len()).filter(|&step| frames::is_staged(&lesson, step)) {
+            let details = of_step(&lesson, step, &Driver::new(&lesson, step).unwrap().timeline);
+            let driver = Driver::new(&Arc::new(details), 0).unwrap();
+            let (staging, scene) = driver.player.staged_scene(&driver.timeline);
+            for room in sandbox::ROOMS {
+                let defects = check(&staging.still(&scene, room.stage));
+                failures.extend(
+                    defects
+                        .first()
+                        .map(|it| format!("{} step {} {}: {it}", lesson.slug, step + 1, room.window)),
+                );
+            }
+        }
+        failures
+    };
+    let failures = content::in_parallel(&content::lessons().unwrap(), defects).concat();
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+/// Plays a protocol's default situation on a laptop, and returns the pictures with the given names.
+fn draw<const N: usize>(protocol: &str, nodes: u16, names: [&str; N]) -> [Frame; N] {
+    let source = content::sandbox(protocol, "en").unwrap().unwrap();
+    let pictures =
+        sandbox::draw(&source, &source.resize(&source.scenario(0), nodes), &sandbox::ROOMS[..1]).unwrap();
+    names.map(|name| pictures.iter().find(|it| it.name == name).unwrap().frame.clone())
+}
+
+fn find(frame: &Frame, key: Key) -> Option<&Item> {
+    frame.items.iter().chain(&frame.moving).find(|item| item.key == key)
+}
+
+#[test]
+fn the_tools_share_one_place_and_a_wrong_clock_keeps_its_badge() {
+    let ([skew, crash, pause, end], s5) = (draw("raft", 5, ["skew", "crash", "pause", "end"]), NodeId(4));
+    let handles = [(&skew, Gesture::Skew(s5)), (&crash, Gesture::Crash(s5)), (&pause, Gesture::Pause(s5))]
+        .map(|(frame, gesture)| find(frame, Key::Handle(gesture)).unwrap());
+    assert_eq!(handles.map(|it| it.label.as_str()), ["Clock of S5", "Crash S5", "Pause S5"]);
+    assert!(handles.iter().all(|it| it.at.distance(handles[0].at) < 1.0));
+    assert_eq!(find(&skew, Key::ClockBadge(s5)), None);
+    assert!(end.to_svg().contains(">×2<"));
+    assert_eq!(
+        [Gesture::Partition, Gesture::Heal].map(|it| find(&end, Key::Handle(it)).is_some()),
+        [false, true]
+    );
+}
+
+#[test]
+fn a_moving_message_carries_its_drop_button() {
+    let [frame] = draw("paxos", 3, ["drop"]);
+    let button = frame.moving.iter().find(|it| it.label.starts_with("Drop Prepare from P1 to A2")).unwrap();
+    let Key::Handle(Gesture::Drop(id)) = button.key else { panic!("{:?}", button.key) };
+    assert!(find(&frame, Key::Message(id)).unwrap().bounds.overlaps(button.bounds));
+}
+
+#[test]
+fn rafts_logs_show_what_each_server_knows() {
+    // The followers have stored the first entry, but haven't heard that it's committed.
+    let [logs] = draw("raft", 5, ["drop-figure-1"]);
+    let entries = logs.items.iter().filter(|item| matches!(item.key, Key::Entry(_, 1, _)));
+    let are_solid: Vec<bool> = entries.map(|item| item.marks[0].class == "entry").collect();
+    assert_eq!(are_solid, [true, false, false, false, false]);
+    assert!(find(&logs, Key::Legend).unwrap().label.starts_with("S2: matchIndex 1, nextIndex 2"));
+}
+
+#[test]
+fn a_large_cast_keeps_every_machine_on_the_stage() {
+    for (protocol, nodes) in [("raft", 9), ("paxos", 9), ("gossip", 30), ("gossip", 150)] {
+        let [frame] = draw(protocol, nodes, ["pause"]);
+        assert!(
+            (0..nodes).all(|id| find(&frame, Key::Node(NodeId(id))).is_some()),
+            "{protocol} with {nodes}"
+        );
+        assert_eq!(check(&frame), [], "{protocol} with {nodes}");
+    }
+}
