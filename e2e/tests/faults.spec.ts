@@ -146,7 +146,7 @@ test('a clock can jump and be synchronized with another', async ({ player }) => 
 
 test('a fast clock causes a later write to be lost', async ({ player }) => {
   await player.openSandbox('last-writer-wins');
-  await player.choose(player.node('A'), 'Clock', 'Offset', '5 s fast');
+  await player.choose(player.node('A'), 'Clock', 'Offset', '5.0 s fast');
   expect((await node(player, 'A')).offset).toBe(5_000_000);
   const resultOf = async (client: string) =>
     (await player.call<Operation[]>('history')).find((operation) => operation.process === client)?.result;

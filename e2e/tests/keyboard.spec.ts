@@ -117,7 +117,7 @@ test('shortcuts are ignored while typing', async ({ page, player }) => {
 
 test('tab lists and the timeline handle their own arrow keys', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=20');
-  await player.inspector.getByRole('tab', { name: 'State' }).focus();
+  await player.inspector.getByRole('tab', { name: 'State' }).press('Enter');
   await page.keyboard.press('ArrowRight');
   await expect(player.inspector.getByRole('tab', { name: 'Rules' })).toBeFocused();
   expect((await player.view()).event).toBe(20);

@@ -133,7 +133,7 @@ test('machines glide to their places in a new layout', async ({ page, player }) 
     new MutationObserver(() => seen.add(sprite.getAttribute('transform'))).observe(sprite, { attributes: true });
     return seen;
   });
-  await page.setViewportSize({ width: 1200, height: 700 });
+  await page.setViewportSize({ width: 1440, height: 650 });
   // A frame counts for at most 50 ms, so a slow machine shows as many places.
   await expect.poll(() => places.evaluate((seen) => seen.size)).toBeGreaterThan(5);
 });
@@ -282,7 +282,7 @@ test('a message keeps its element in flight, and its receiver takes over the foc
 });
 
 test('Details names messages by kind, even in a lesson that labels them', async ({ player }) => {
-  await player.openWorkbench('paxos');
+  await player.openWorkbench('raft-elections');
   const { flights } = await player.stepUntil((view) => view.flights.length > 0);
   for (const { kind, from, to } of flights) await expect(player.message(kind, from, to)).not.toHaveCount(0);
 });

@@ -80,6 +80,7 @@ impl Tips {
             && stage.effects.remark().is_none()
             && stage.menu.with(Option::is_none)
             && !stage.mode.is_presenting()
+            && stage.tools.is_none()
     }
 
     fn draw(self, tip: Tip) -> Option<Item> {
