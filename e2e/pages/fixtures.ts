@@ -19,7 +19,7 @@ export async function holdRequests(page: Page, url: Parameters<Page['route']>[0]
 
 /** Adds `fields` to the first step of whichever lesson the page opens, to test a feature that no built-in lesson uses. */
 export async function extendFirstStep(page: Page, fields: object) {
-  await page.route('**/lesson.json', async (route) => {
+  await page.route('**/lesson/*/lesson.json', async (route) => {
     const json = await (await route.fetch()).json();
     Object.assign(json.steps[0], fields);
     await route.fulfill({ json });

@@ -103,7 +103,7 @@ test('violations, evidence and search results are accessible', { tag: '@everywhe
     'fire S1 election\ndeliver S1->S2 RequestVote\ndeliver S2->S1 RequestVoteReply\ncrash S2\nrestart S2\n' +
       'fire S3 election\ndeliver S3->S2 RequestVote\ndeliver S2->S3 RequestVoteReply\ninvoke C1 write x=1',
   );
-  await player.inspect('Model checker');
+  await (await player.inspect('Model checker')).getByText('Search with your own bounds').click();
   await page.getByRole('button', { name: 'Search', exact: true }).click();
   await expect(page.getByRole('heading', { name: /Violated in/ })).toBeVisible();
   await expectAccessible(page, 'search');

@@ -6,6 +6,8 @@ import { Player } from '../pages/player';
 /** Sets up a run with several kinds of faults and the cursor before the end. */
 async function setUpFaultyRun(player: Player) {
   await player.openSandbox('raft', '?seed=11');
+  // Only a diagram that is on the screen can be saved.
+  await player.inspect('Sequence');
   await player.act({ script: 'run until leader' });
   await player.act({ invoke: 'C1', operation: 'write x=1' });
   await player.call('step', 12);

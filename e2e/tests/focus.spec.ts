@@ -49,17 +49,15 @@ test('showing and leaving the run of an answer preserves focus', async ({ page, 
 });
 
 test('focus follows a request as it is delivered and dropped', async ({ page, player }) => {
-  await player.openSandbox('remote-procedure-call');
-  await player.act({ invoke: 'C1', operation: 'credit 30' });
-  await player.message('Call', 'C1', 'Stub').press('Shift+Enter');
+  await player.openSandbox('raft', '?at=1');
+  await player.message('RequestVote', 'S3', 'S1').press('Shift+Enter');
   await expect(player.menuItem('Deliver now')).toBeFocused();
   await page.keyboard.press('Enter');
-  await expect.poll(async () => (await player.view()).flights.map((flight) => flight.kind)).toEqual(['Request']);
   // After a delivery, focus moves to the receiver. After a drop, it also moves to a node.
-  await expect(player.node('Stub')).toBeFocused();
-  await player.message('Request', 'Stub', 'Bank').focus();
-  await page.keyboard.press('d');
-  await expect.poll(async () => (await player.view()).flights.length).toBe(0);
+  await expect(player.node('S1')).toBeFocused();
+  const reply = player.message('RequestVoteReply', 'S1', 'S3');
+  await reply.press('d');
+  await expect(reply).toHaveCount(0);
   await expect.poll(() => page.evaluate(() => document.activeElement?.id.slice(0, 5))).toBe('node-');
 });
 
@@ -74,10 +72,10 @@ test('the shortcut list takes focus and closes with Escape', async ({ page, play
 
 test('diagram tools and inspector tabs fit on a short tablet screen', { tag: '@tablet' }, async ({ page, player }) => {
   await player.openWorkbench('eight-fallacies');
-  await player.inspect('Sequence');
+  await (await player.inspect('Sequence')).getByText('Diagram tools').click();
   const overflowing = await page.evaluate(() => {
     const names: string[] = [];
-    for (const [pane, parts] of [['.spacetime-bar', 'button, select'], ['.inspector', '[role=tab]']]) {
+    for (const [pane, parts] of [['.inspector', '[role=tab], .spacetime-bar :is(button, select)']]) {
       const box = document.querySelector(pane)!.getBoundingClientRect();
       for (const strip of document.querySelectorAll(`${pane} [role=tablist]`)) {
         if (strip.scrollWidth > strip.clientWidth) names.push(`${strip.getAttribute('aria-label')} scrolls`);

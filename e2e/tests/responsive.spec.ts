@@ -163,8 +163,7 @@ test('a tap on a machine raises the panel with its actions, and leaves the stage
  * Stops once `limit` is reached or after `frames` frames, so the result doesn't depend on machine speed.
  */
 async function positionsPerEvent(player: Player, limit: number, frames: number): Promise<number> {
-  await player.openSandbox('raft', '?at=60&speed=0.005');
-  await player.act({ script: 'run until leader' });
+  await player.openSandbox('raft', '?at=1&speed=0.005');
   await player.call('play');
   return player.page.evaluate(async ([limit, frames]) => {
     const { faultline } = window as unknown as { faultline: { view(): { event: number } } };

@@ -67,10 +67,11 @@ impl Labels {
         self.is_streaming() && !self.keeps_envelopes
     }
 
-    /// Returns these labels without hiding any timer, or any message that the protocol itself shows.
+    /// Returns these labels without hiding any role or timer, or any message that the protocol itself shows.
     #[must_use]
     pub fn revealed(mut self) -> Labels {
         self.messages.retain(|(_, label)| !label.is_empty());
+        self.roles.retain(|(_, label)| !label.is_empty());
         Labels { no_timers: false, ..self }
     }
 
