@@ -7,11 +7,14 @@ use faultline_course::sandbox::Sandbox;
 use faultline_scene::{Canvas, Frame, Item, Key};
 
 use crate::rehearsal::{Driver, Still, closing_still, rehearse};
+use crate::sandbox::adapt;
 
 /// The canvas that a picture is laid out for, before it's cropped.
 const CANVAS: Canvas = Canvas::new(480.0, 340.0);
 /// The canvas for a picture whose figure doesn't fit on the usual one.
 const TALL_CANVAS: Canvas = Canvas::new(480.0, 420.0);
+/// The canvas for a sandbox, whose layouts are made for an embed or more.
+const SANDBOX_CANVAS: Canvas = Canvas::new(620.0, 400.0);
 /// The space around a cropped picture, in pixels.
 const MARGIN_PX: f64 = 6.0;
 
@@ -23,7 +26,7 @@ pub fn of_lesson(lesson: Lesson) -> Option<Frame> {
 
 /// Draws a protocol's sandbox after its first dare. Returns `None` if that can't be played.
 pub fn of_sandbox(sandbox: &Sandbox) -> Option<Frame> {
-    let mut lesson = sandbox.situations.first()?.clone();
+    let mut lesson = adapt(sandbox, &sandbox.scenario(0));
     // A rehearsal skips the dares that have no solution.
     for dare in lesson.steps.first_mut()?.goals.iter_mut().skip(1) {
         (dare.solution, dare.wrong_path, dare.mistakes) = Default::default();
@@ -58,7 +61,7 @@ fn draw(Still { staging, mut scene, .. }: Still) -> Frame {
     scene.notes.clear();
     scene.reasons.clear();
     scene.handles.clear();
-    let mut frame = staging.still(&scene, CANVAS);
+    let mut frame = staging.still(&scene, if staging.casting.has_tools { SANDBOX_CANVAS } else { CANVAS });
     if scene.figure.is_some() && !has_figure(&frame) {
         frame = Some(staging.still(&scene, TALL_CANVAS)).filter(has_figure).unwrap_or(frame);
     }
@@ -103,9 +106,9 @@ mod tests {
 
     #[test]
     fn cards_show_the_machines_without_handles_or_commentary() {
-        for frame in
-            [of_lesson(load("raft-elections")), of_sandbox(&content::sandbox("raft", "").unwrap().unwrap())]
-        {
+        let cards =
+            [of_lesson(load("raft-elections")), of_sandbox(&content::sandbox("raft", "").unwrap().unwrap())];
+        for (frame, canvas) in cards.into_iter().zip([CANVAS, SANDBOX_CANVAS]) {
             let frame = frame.unwrap();
             let keys: Vec<Key> = frame.items.iter().chain(&frame.moving).map(|item| item.key).collect();
             assert!(keys.iter().any(|key| matches!(key, Key::Node(_))), "{keys:?}");
@@ -113,7 +116,7 @@ mod tests {
                 !keys.iter().any(|key| matches!(key, Key::Handle(_) | Key::Banner | Key::Legend)),
                 "{keys:?}"
             );
-            assert!(frame.height < CANVAS.height, "the banner's room is cropped");
+            assert!(frame.height < canvas.height, "the banner's room is cropped");
         }
     }
 

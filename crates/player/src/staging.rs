@@ -59,7 +59,7 @@ pub(crate) fn of_run(cx: &Context, task: Option<&TaskState>, timeline: &Timeline
     if staging.casting.has_tools
         && let Some(banner) = &mut overlay.banner
         && let Some(SystemVerdict { tone, text, nodes }) =
-            outage::verdict(banner.tone, &staging.casting, timeline)
+            outage::verdict(banner.tone, &staging.casting, timeline, run.start())
     {
         *banner = Banner { tone, text, ..Banner::default() };
         overlay.outlines = nodes.into_iter().map(|node| (node, tone)).collect();

@@ -66,9 +66,11 @@ impl Tool {
         }
     }
 
-    /// Returns the reason why the tool can't apply to `world`, if it can't.
-    pub fn obstacle(self, world: &dyn AnyWorld) -> Option<&'static str> {
-        let nodes = || world.cast().iter().map(|(id, _)| id);
+    /// Returns the reason why the tool can't apply to the visible part of `world`, if it can't.
+    pub fn obstacle(self, world: &dyn AnyWorld, casting: &Casting) -> Option<&'static str> {
+        let cast = world.cast();
+        let is_visible = |id: &NodeId| casting.part_of(cast.name(*id), cast.role(*id)).hidden != Some(true);
+        let nodes = || cast.iter().map(|(id, _)| id).filter(is_visible);
         let has_network = || nodes().any(|a| nodes().any(|b| a != b && world.has_link(a, b)));
         match self {
             Tool::Drop if !has_network() => {
@@ -284,7 +286,7 @@ impl Toolbox<'_> {
     }
 
     fn partition(&self, groups: Vec<Vec<NodeId>>) -> Response {
-        if let Some(reason) = Tool::Partition.obstacle(self.timeline.world()) {
+        if let Some(reason) = Tool::Partition.obstacle(self.timeline.world(), self.casting) {
             Response::Refuse(reason)
         } else if groups.iter().any(Vec::is_empty) {
             Response::Refuse(tr!("Leave at least one machine on each side"))

@@ -14,10 +14,12 @@ use crate::shell::root;
 pub const PROTOCOL_VAR: &str = "FAULTLINE_PROTOCOL";
 
 /// The tests that loop over every lesson, puzzle or sandbox.
-const COURSE_TESTS: [&str; 4] = [
+const COURSE_TESTS: [&str; 6] = [
     "lessons::all_lessons_pass_all_checks",
     "puzzles::all_puzzles_can_be_played_and_solved",
     "puzzles::full_pars_and_repairs_are_proven",
+    "sandbox::every_dare_is_met_by_its_solution",
+    "sandbox::every_situation_and_size_starts_and_takes_its_requests",
     "sandbox::standalone_playgrounds_pass_all_checks",
 ];
 

@@ -125,6 +125,9 @@ impl BlockContext<'_> {
         if let Some(script) = form.before.take() {
             stage.get_or_insert_default().before = self.script(script);
         }
+        if let Some(dots) = form.dots {
+            playground.get_or_insert_default().dots = dots;
+        }
         if let Some(requests) = form.requests.take() {
             let unlimited = |request| ClientRequest { times: Rules::UNLIMITED, ..self.request(request) };
             playground.get_or_insert_default().rules.requests = requests.into_iter().map(unlimited).collect();

@@ -6,7 +6,13 @@ use faultline_scene::{Casting, Tone};
 use faultline_sim::{Action, Timeline};
 
 /// Returns the verdict to show in place of one with `tone`, if that would reassure while the system can't work.
-pub(super) fn verdict(tone: Tone, casting: &Casting, timeline: &Timeline) -> Option<SystemVerdict> {
+/// `start` is the end of the run's setup.
+pub(super) fn verdict(
+    tone: Tone,
+    casting: &Casting,
+    timeline: &Timeline,
+    start: u32,
+) -> Option<SystemVerdict> {
     if !matches!(tone, Tone::Good | Tone::Neutral) {
         return None;
     }
@@ -25,8 +31,12 @@ pub(super) fn verdict(tone: Tone, casting: &Casting, timeline: &Timeline) -> Opt
     let is_unreachable = |node| cast.len() > 1 && nodes().all(|other| !can_reach(node, other));
     let has_no_peer =
         |node| servers.iter().all(|&other| other == node || cast.role(other) != cast.role(node));
-    let id =
-        *servers.iter().find(|&&node| tone == Tone::Good && is_unreachable(node) && has_no_peer(node))?;
+    // A machine that the setup has switched off is waiting to join.
+    let is_spare =
+        |node| timeline.interventions().iter().any(|it| it.after < start && it.action == Action::Crash(node));
+    let id = *servers
+        .iter()
+        .find(|&&node| tone == Tone::Good && is_unreachable(node) && has_no_peer(node) && !is_spare(node))?;
     let node = part(id).name_for(cast.name(id));
     let text =
         if system.is_running(id) { tr!("{node} can’t reach anyone") } else { tr!("{node} has stopped") };

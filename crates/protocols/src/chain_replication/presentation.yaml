@@ -64,6 +64,8 @@ sandbox:
   sizes: [2, 3, 4]
   figures: { Logs: logs }
   about: Each of Ana’s writes passes from head to tail. Bo reads the head, and Cleo the tail.
+  cast: { master: { hidden: false } }
+  layout: { map: { wide: ["Bo Master Cleo", "S1 S2 S3"] } }
   situations:
     - { title: Reading an uncommitted write, dare: old-room }
     - { title: The head and the tail crash, dare: last-server, until: run }

@@ -45,6 +45,9 @@ sandbox:
   clocks: Vector clocks count writes. The time of day only picks a counter to drop, or the winner if the latest write wins.
   figures: { Versions: vectors }
   about: Ana and Bo share a cart. Add an item for each at once, and compare the versions’ vector clocks.
+  requests:
+    - { id: ana-adds, by: Ana, label: Add item, run: add $ at Oslo, values: [milk, tea, eggs] }
+    - { id: bo-adds, by: Bo, label: Add item, run: add $ at Rome, values: [rice, jam, bread] }
   situations:
     - { title: Two siblings, dare: merge, until: invoke Ana add tea }
     - { title: The latest write wins, dare: lose-a-write, until: run }

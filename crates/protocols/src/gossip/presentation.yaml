@@ -51,8 +51,8 @@ sandbox:
   about: Every round, each server that has the update tells a random peer. Try to keep it from reaching everyone.
   requests:
     - { id: update, by: S1, label: Update, run: write k1=$, values: [news, sale, party, storm] }
-  layout: cluster
   words: { roles: { infective: "" }, messages: { push: "{value}", news: "" } }
+  dots: false
   situations:
     - title: A server is cut off
       about: S5 has missed several updates. Heal the network, and it catches up.

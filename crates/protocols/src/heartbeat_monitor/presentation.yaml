@@ -24,6 +24,7 @@ sandbox:
   about: A monitor keeps asking two servers if they’re up. Break something, and compare its view with the truth.
   requests:
     - { id: send, by: Bo, label: Send, run: write $, values: [Hi, Thanks, Bye] }
+  sizes: [2, 3]
   situations:
     - { title: An unnoticed crash, dare: too-slow-to-notice }
     - { title: The monitor is cut off, dare: blind-monitor }

@@ -57,7 +57,7 @@ rules:
 sandbox:
   clocks: The coordinator times its pings and each task, so a fast clock there can rerun work that was going well.
   sizes: [2, 3, 4, 5]
-  figures: { Tasks: logs }
+  figures: { Counts: logs, Tasks: lanes }
   cast: { worker: { shows: [task] } }
   situations:
     - { title: A worker crashes, dare: redo, until: run }

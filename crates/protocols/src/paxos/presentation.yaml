@@ -63,7 +63,6 @@ sandbox:
   title: Nothing chosen yet
   about: Ana and Bo both want @sky. Claim it for one, and then for the other. A choice is final, so reset to play again.
   set: { thrifty: off }
-  cast: { acceptor: { shows: [vote] } }
   situations:
     - title: Dueling proposers
       about: Each new ballot cancels the one before it. Keep retrying in time, and nothing is ever chosen.

@@ -36,6 +36,7 @@ rules:
 sandbox:
   clocks: Versions are counters, not times. Clocks only decide when a client retries.
   about: Ana’s writes wait for W replicas, and Bo’s reads wait for R. Crash some replicas, and have Bo read.
+  sizes: [3, 4, 5]
   situations:
     - { title: One crash blocks writes, dare: one-crash }
     - { title: Quorums that don’t overlap, dare: old-code }

@@ -53,6 +53,7 @@ sandbox:
   clocks: The bucket refills by Redis’s clock, so a fast one lets too many requests through.
   figures: { Tokens: limits }
   about: Each picture costs Bo a token, and tokens drip into a bucket that Redis keeps in memory.
+  sizes: [2, 3, 4]
   situations:
     - { title: A burst of requests, dare: earn-a-token, until: run }
     - { title: Failing open, dare: no-limit, until: run }

@@ -66,6 +66,7 @@ rules:
 sandbox:
   clocks: Clocks time the registrations, Ana’s cache and a server’s wait to shut down, which a fast clock cuts short.
   figures: { Addresses: locks }
+  sizes: [2, 3]
   situations:
     - { title: The registry is down, dare: registry-outage, until: run }
     - { title: S1 can’t reach the registry, dare: drop-a-healthy-server, until: run }

@@ -61,7 +61,7 @@ sandbox:
   clocks: The server times each session, so a fast clock there can take the lock from a holder that is still running.
   figures: { Znodes: locks }
   requests:
-    - { id: unlock, by: Ana, label: Unlock, run: unlock }
+    - { id: unlock, by: Ana, label: Unlock, run: unlock, when: { field: { node: Ana, path: role, is: holder } } }
   situations:
     - { title: The holder crashes, dare: crash-the-holder, until: run until lock }
     - { title: A paused holder, dare: two-holders }

@@ -232,7 +232,7 @@ fn a_lessons_steps_open_in_the_sandbox() {
 
 #[test]
 #[ignore = "slow"]
-fn full_steps_open_in_the_sandbox() {
+fn full_plays_open_every_step_in_the_sandbox() {
     let all = [content::lessons(), content::puzzles(), content::incidents()].map(Result::unwrap).concat();
     content::in_parallel(&all, assert_steps_open_in_the_sandbox);
 }

@@ -38,6 +38,7 @@ pub(in crate::compiler) struct SandboxForm {
     pub colors: SpannedMap<HueName>,
     pub words: LabelsForm,
     pub before: Option<SpannedText>,
+    pub dots: Option<bool>,
     pub requests: Option<Vec<RequestForm>>,
 }
 

@@ -153,6 +153,7 @@ fn the_banner_names_a_fault_that_no_lesson_causes() {
         ("lease-lock", "partition Lock | Storage A B", "Lock service can’t reach anyone"),
         ("optimistic-concurrency", "pause P1", "Bank has stopped"),
         ("clock-synchronization", "skew Server +5s; run 20s", "Laptop trusts a server that is off by 5 s"),
+        ("chord", "expect N26.status = down", "Every node knows its successor"),
         ("raft", "crash S2", "S1 leads term 1, and can commit writes"),
     ] {
         let mut demo = Demo::new(protocol);

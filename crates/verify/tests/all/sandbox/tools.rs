@@ -100,7 +100,7 @@ fn every_tool_works_or_says_why_not_at_every_end_of_the_range() {
             for tool in Tool::ALL {
                 let (casting, clocks) = (casting.clone(), clocks.clone());
                 let mut bench = Bench { timeline: timeline.copy_until(timeline.cursor()), casting, clocks };
-                let obstacle = tool.obstacle(timeline.world());
+                let obstacle = tool.obstacle(timeline.world(), &bench.casting);
                 if bench.try_tool(tool) != obstacle.is_none() {
                     return Err(format!("{tool:?} with {nodes} servers, whose obstacle is {obstacle:?}"));
                 }
