@@ -68,7 +68,7 @@ sandbox:
     run 1100ms
     invoke A write notes
     run 1100ms
-    workload closed 1 think 1200ms timeout 3600s lock 50% write=draft,edits,final 50%
+    workload closed 1 think 800ms timeout 3600s lock 50% write=draft,edits,final 50%
   requests:
     - { id: save-a, by: A, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: A, path: role, is: holder } }, { not: { operation: { process: A, result: open } } }] } }
     - { id: save-b, by: B, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: B, path: role, is: holder } }, { not: { operation: { process: B, result: open } } }] } }
