@@ -491,7 +491,9 @@ fn describe_message(
     is_crowded: bool,
 ) -> Message {
     let kind = if view.verb.is_empty() { view.kind.as_str() } else { translate(&view.verb) };
-    let label = if is_crowded { String::new() } else { join(" ", &[kind, &view.text]) };
+    // A stream that turns into envelopes for the Drop tool keeps the names that it had in the legend.
+    let payload = if casting.has_tools && casting.dots { "" } else { &view.text };
+    let label = if is_crowded { String::new() } else { join(" ", &[kind, payload]) };
     // A lesson's label replaces the verb and absorbs the payload, and is what the learner knows the message by.
     let spoken = if casting.parts.is_empty() || casting.has_tools { &view.kind } else { &label };
     let description = match is_crowded {

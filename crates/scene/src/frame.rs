@@ -657,7 +657,9 @@ impl Frame {
             if x < self.width / 2.0 { [place.x, place.right()] } else { [place.right(), place.x] };
         let sides = [point(outer, y), point(x, place.y), point(x, place.bottom()), point(inner, y)];
         let corners = [place.y, place.bottom()].into_iter().flat_map(|y| [point(outer, y), point(inner, y)]);
-        let center = sides.into_iter().chain(corners).find(is_free)?;
+        // A bubble's tail says whose it is, so it may go above another.
+        let above = is_request.then_some(point(x, place.y - MIN_HANDLE_DISTANCE));
+        let center = sides.into_iter().chain(corners).chain(above).find(is_free)?;
         Some(if is_request {
             controls::bubble(handle, node, Rect::around(center, width, 2.0 * RADIUS), place.center(), font)
         } else {

@@ -497,7 +497,10 @@ impl Props {
         let has = |gesture: Gesture| scene.handles.iter().any(|handle| handle.gesture == gesture);
         let mut gauges = vec![];
         if let Some((timer, bounds)) = node.timer.as_ref().zip(self.disc(base)) {
-            gauges.push(Gauge { bounds, reading: Reading::Timer(timer.since, timer.until) });
+            // The ring would cross the crown, and a leader's heartbeats already show its pace.
+            if !(node.takes_tools && node.is_leader) {
+                gauges.push(Gauge { bounds, reading: Reading::Timer(timer.since, timer.until) });
+            }
         } else if let Some((timer, center)) = node.timer.as_ref().zip(self.button(base, Button::Timer)) {
             // A timer that can be tapped gets its face from its handle.
             if !has(Gesture::TimeOut(node.id)) {

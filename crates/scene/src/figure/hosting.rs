@@ -63,8 +63,8 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
     let (bounds, _, needs) = layout.figure.as_ref()?;
     let mut area = *bounds;
     let vacancy = match needs.vacancy() {
-        // The tools' handles need the corner too.
-        Vacancy::Corner(_) if scene.has_tools => Vacancy::Corner(0.0),
+        // The sandbox's stage is lower, so the ring's members reach further into the corner.
+        Vacancy::Corner(depth) if scene.has_tools => Vacancy::Corner(depth / 2.0),
         other => other,
     };
     let inset = user(scene)

@@ -19,7 +19,7 @@ const WIDE_PANEL: f64 = 22.0;
 /// The greatest width of a panel, in ems.
 const MAX_PANEL: f64 = 28.0;
 /// The height for each of the resources if they are above each other, in ems.
-const STACKED_HEIGHT: f64 = 8.2;
+const STACKED_HEIGHT: f64 = 8.1;
 /// The most lines below a value, counting the lease.
 const MAX_LINES: usize = 2;
 
@@ -127,7 +127,7 @@ impl Metrics {
         let rows = if resource.value.is_none() {
             rest
         } else if bounds.width >= WIDE_PANEL * self.em && leases + resource.rows.len() > MAX_LINES {
-            let column = rest.take_right(rest.width * 0.5);
+            let column = rest.take_right(rest.width * if self.is_stacked { 0.56 } else { 0.5 });
             rest.take_right(self.padding * 2.0);
             column
         } else {

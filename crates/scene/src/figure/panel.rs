@@ -17,10 +17,12 @@ const NAME_FONT: Font = Font::bold(15.0);
 /// The room around the figure, for its shadow.
 const MARGIN: f64 = 4.0;
 /// The height that the rows share, unless that would make them lower or higher than [`ROW_HEIGHTS`].
-const ROWS_HEIGHT: f64 = 240.0;
-const ROW_HEIGHTS: [f64; 2] = [46.0, 68.0];
+const ROWS_HEIGHT: f64 = 220.0;
+const ROW_HEIGHTS: [f64; 2] = [44.0, 68.0];
 /// The factor by which a plot is taller than on the stage, where height is scarce.
 const PLOT_STRETCH: f64 = 1.4;
+/// The height of a figure that a laptop's panel shows without scrolling.
+const VISIBLE_HEIGHT: f64 = 342.0;
 const CROWN_HEIGHT: f64 = 8.0;
 
 /// Returns `true` if a figure makes sense apart from the stage. The others are the network, or are drawn on it.
@@ -79,9 +81,13 @@ fn on_card(renderer: &Renderer, needs: FigureNeeds, width: f64) -> Option<Layout
     let measure = |style| (renderer.measure)(style, &needs, width - 2.0 * MARGIN);
     let [_, large, medium, small, smallest] = STYLES;
     let styles = if Canvas::new(width, 0.0).is_phone() { [medium, small] } else { [large, medium] };
-    let style = styles.into_iter().find(|&style| matches!(measure(style), (.., false))).unwrap_or(smallest);
+    let style = styles
+        .into_iter()
+        .find(|&style| matches!(measure(style), (_, ..=VISIBLE_HEIGHT, false)))
+        .unwrap_or(smallest);
     let (used, height, _) = measure(style);
-    let height = if needs.can_stretch() { height * PLOT_STRETCH } else { height };
+    let height =
+        if needs.can_stretch() { (height * PLOT_STRETCH).min(VISIBLE_HEIGHT).max(height) } else { height };
     let figure = Some((rect((width - used) / 2.0, MARGIN, used, height), style, needs));
     height.is_finite().then(|| Layout { figure, ..layout::blank(Canvas::new(width, height)) })
 }

@@ -292,9 +292,9 @@ impl Composer<'_> {
         // A name beside its drawing takes its room from the corridor, and not from the row.
         let limit =
             if style.form == Form::Tall { indent } else { area.width - needs.width * 1.1 - right_reach };
-        // Beside screens, the corridor is the only ground for the Partition and Heal buttons.
-        let ground =
-            if has_screens && (needs.has_partition || needs.has_cuts) { BUTTON_SIZE + 6.0 } else { 0.0 };
+        // Beside screens or tools, the corridor is the only ground for the Partition and Heal buttons.
+        let needs_ground = self.needs.has_tools || has_screens && (needs.has_partition || needs.has_cuts);
+        let ground = if needs_ground { BUTTON_SIZE + 6.0 } else { 0.0 };
         let x = area.x + indent.min(limit).max(left_reach + ground);
 
         // The rows leave room for messages between them, unless that makes them too low.

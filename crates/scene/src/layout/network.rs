@@ -31,6 +31,8 @@ const OUTSIDER_SHARE: f64 = 0.22;
 const MAX_STRETCH: f64 = 1.2;
 /// The side of the largest drawing, relative to the canvas's shorter side.
 const MAX_ART_SHARE: f64 = 0.26;
+/// The factor by which that is less in the sandbox, which leaves room for whatever the run may bring.
+const SANDBOX_ART_FACTOR: f64 = 0.76;
 /// The side of the largest drawing that doesn't dwarf a screen, relative to the screen's width.
 const MAX_ART_PER_SCREEN: f64 = 0.82;
 /// The distance over which a message has to be seen moving, relative to the canvas's width.
@@ -182,10 +184,12 @@ impl Composer<'_> {
         let max_art = self.canvas.width.min(self.canvas.height) * MAX_ART_SHARE;
         // A phone's machines leave a figure the room for what they say.
         let is_shared = self.canvas.is_phone() && self.needs.figure.is_some() && self.needs.nodes.len() > 2;
-        // So do the sandbox's, for whatever the run may bring.
-        let is_open_ended = self.needs.has_tools && self.needs.nodes.len() > 3;
-        let max_art =
-            if has_crowd || is_shared || is_open_ended { self.canvas.typical_art() } else { max_art };
+        let max_art = match self.needs.has_tools && self.needs.nodes.len() > 3 {
+            _ if has_crowd || is_shared => self.canvas.typical_art(),
+            true if self.canvas.is_phone() => self.canvas.typical_art(),
+            true => self.canvas.typical_art().max(max_art * SANDBOX_ART_FACTOR),
+            false => max_art,
+        };
         let mut styles = card::styles(self.canvas);
         styles.retain(|style| {
             let has_form = match style.form {

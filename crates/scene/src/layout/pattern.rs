@@ -48,6 +48,9 @@ const TALL_SANDBOX_CLUSTERS: [&[(u8, u8)]; 4] = [
     &[(50, 0), (100, 0), (100, 50), (100, 100), (50, 100), (0, 100)],
     &[(50, 0), (100, 0), (100, 50), (100, 100), (50, 100), (0, 100), (40, 50)],
 ];
+/// The same for seven without a client, in two rows so that they have room for their values.
+const TALL_SANDBOX_SEVEN: &[(u8, u8)] =
+    &[(50, 0), (100, 14), (100, 88), (67, 100), (33, 100), (0, 88), (0, 14)];
 
 impl Pattern {
     /// Returns the wide or the tall form of a template, or `None` if the cast doesn't suit it.
@@ -117,6 +120,7 @@ fn ring(needs: &Requirements, members: Vec<usize>, clients: Vec<usize>, is_tall:
     let table = match TALL_RINGS.get(count - 3).filter(|_| is_tall) {
         Some(_) if (members.len(), clients.len()) == (3, 1) => TALL_TRIANGLE,
         Some(_) if needs.has_tools && clients.len() == 1 => TALL_SANDBOX_CLUSTERS[members.len() - 4],
+        Some(_) if needs.has_tools && members.len() == TALL_SANDBOX_SEVEN.len() => TALL_SANDBOX_SEVEN,
         Some(table) => table,
         None => return Pattern::Ring { members, hub: None, clients },
     };

@@ -98,7 +98,9 @@ impl Composer<'_> {
                 .or_else(|| largest_within(width, strip.height))
                 // A screen's second button may reach into the corridor.
                 .or_else(|| {
-                    largest_within(width, strip.height + BUTTON_ROOM).filter(|_| pair == sites.screens)
+                    let is_under_band = self.regions.band.is_some_and(|band| band.bottom() == strip.y);
+                    largest_within(width, strip.height + BUTTON_ROOM)
+                        .filter(|_| pair == sites.screens && !is_under_band)
                 })?;
             if pair == sites.servers && self.omits_dials() {
                 strip.take_top((CORNER_SCREEN.phone.y - left.height).max(0.0));

@@ -38,7 +38,7 @@ pub struct Room {
 pub const ROOMS: [Room; 3] = [
     Room { window: Window::LAPTOP, stage: Canvas::new(868.0, 502.0), figure_width: 380.0 },
     Room { window: Window::PHONE, stage: Canvas::new(390.0, 392.0), figure_width: 360.0 },
-    Room { window: Window::EMBED, stage: Canvas::new(620.0, 400.0), figure_width: 700.0 },
+    Room { window: Window::EMBED, stage: Canvas::new(620.0, 388.0), figure_width: 700.0 },
 ];
 
 /// A frame of the stage, or of a figure in the panel.

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use faultline_course::runs::{new_timeline, run_script};
 use faultline_course::sandbox::Sandbox;
-use faultline_course::{Lesson, content};
-use faultline_model::NodeId;
+use faultline_course::{Casting, Lesson, content};
+use faultline_model::{FigureKind, NodeId};
 use faultline_player::rehearsal::Driver;
 use faultline_player::sandbox::of_step;
-use faultline_scene::{Frame, Gesture, Item, Key, check};
+use faultline_scene::{Frame, Gesture, Item, Key, check, panel_figure};
 use faultline_sim::Scenario;
 use faultline_verify::frames::{self, sandbox};
 use faultline_verify::pictures;
@@ -102,12 +103,18 @@ fn a_moving_message_carries_its_drop_button() {
 
 #[test]
 fn rafts_logs_show_what_each_server_knows() {
-    // The followers have stored the first entry, but haven't heard that it's committed.
-    let [logs] = draw("raft", 5, ["drop-figure-1"]);
+    let source = content::sandbox("raft", "en").unwrap().unwrap();
+    let mut timeline = new_timeline(source.scenario(0)).unwrap();
+    let script = "fire S1 election\nrun 50ms\ninvoke C1 write list=milk\nrun until log.committed == 1";
+    run_script(&mut timeline, script).unwrap();
+    let world = timeline.world();
+    let logs =
+        panel_figure(&world.stage_view(), world, &Casting::default(), FigureKind::Logs, 380.0).unwrap();
+    // A majority has the entry, but only the leader knows that.
     let entries = logs.items.iter().filter(|item| matches!(item.key, Key::Entry(_, 1, _)));
     let are_solid: Vec<bool> = entries.map(|item| item.marks[0].class == "entry").collect();
     assert_eq!(are_solid, [true, false, false, false, false]);
-    assert!(find(&logs, Key::Legend).unwrap().label.starts_with("S2: matchIndex 1, nextIndex 2"));
+    assert_eq!(find(&logs, Key::Legend).unwrap().label.matches("matchIndex 1, nextIndex 2").count(), 2);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use crate::mark::{Align, Pen};
 use crate::{Item, Key, Scene};
 
 /// The room for the pointers under a row.
-pub(crate) const POINTER_HEIGHT: f64 = 11.0;
+pub(crate) const POINTER_HEIGHT: f64 = 10.0;
 const UP: Point = point(0.0, -1.0);
 
 /// Returns the pointers and the key below the logs, or `None` if the protocol doesn't report its progress.
