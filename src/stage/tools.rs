@@ -40,7 +40,7 @@ pub struct ToolsState {
     mode: ViewMode,
     setup: StageSetup,
     effects: StageEffects,
-    clocks: Signal<ClockUse>,
+    pub(super) clocks: StoredValue<ClockUse>,
     /// Whether the URL hides or locks all interventions.
     is_locked: bool,
     chosen: RwSignal<Option<Tool>>,
@@ -53,7 +53,7 @@ pub struct ToolsState {
 
 impl Tools {
     /// Gives the tools to the stage, toolbar and strip that are rendered afterward.
-    pub fn provide(clocks: Signal<ClockUse>) -> Tools {
+    pub fn provide(clocks: ClockUse) -> Tools {
         let tools = Tools::from_signals(ToolsState {
             run: use_run(),
             playback: use_playback(),
@@ -62,7 +62,7 @@ impl Tools {
             mode: use_view_mode(),
             setup: use_stage_setup(),
             effects: use_stage_effects(),
-            clocks,
+            clocks: StoredValue::new(clocks),
             is_locked: use_restrictions().disables(Feature::Faults),
             chosen: RwSignal::new(None),
             form: RwSignal::new(None),
@@ -75,8 +75,8 @@ impl Tools {
             touch: Callback::new(move |touch| untrack(|| tools.touch(&touch))),
         });
         effect(move |_| {
-            let is_aiming =
-                tools.active() == Some(Tool::Drop) && tools.run.view().in_flight.iter().any(|it| !it.held);
+            let is_aiming = tools.active() == Some(Tool::Drop)
+                && tools.with_toolbox(|toolbox| toolbox.droppable().any(|it| !it.held)) == Some(true);
             tools.playback.set_slowed(is_aiming);
         });
         on_cleanup(move || tools.playback.set_slowed(false));
@@ -106,12 +106,15 @@ impl Tools {
         if self.is_locked || !config.allows(tool.verb()) {
             return Some(tr!("This fault is turned off on this page."));
         }
-        config.refusal.or_else(|| self.run.with_timeline(|timeline| tool.obstacle(timeline.world()))?)
+        config.refusal.or_else(|| {
+            self.run
+                .with_timeline(|timeline| tool.obstacle(timeline.world(), &self.setup.staging().casting))?
+        })
     }
 
     fn with_toolbox<T>(self, read: impl FnOnce(&Toolbox<'_>) -> T) -> Option<T> {
         let (tool, clocks, staging, view) =
-            (self.active(), self.clocks.read(), self.setup.staging(), self.run.view());
+            (self.active(), self.clocks.read_value(), self.setup.staging(), self.run.view());
         self.run.with_timeline(|timeline| {
             read(&Toolbox { tool, clocks: &clocks, casting: &staging.casting, timeline, view: &view })
         })

@@ -8,7 +8,7 @@ use faultline_course::sandbox::Sandbox;
 use faultline_i18n::tr;
 use faultline_model::NodeId;
 use faultline_scene::{Casting, Gesture, Handle, Overlay, Target};
-use faultline_sim::{Action, AnyWorld, Disk, NodeView, Status, Timeline, Verb, WorldView};
+use faultline_sim::{Action, AnyWorld, Disk, InFlightMessage, NodeView, Status, Timeline, Verb, WorldView};
 
 use crate::Touch;
 
@@ -17,7 +17,7 @@ const RATES: [(i64, &str); 5] =
     [(-750_000, "×¼"), (-500_000, "×½"), (0, "×1"), (1_000_000, "×2"), (3_000_000, "×4")];
 /// The offsets for a protocol that names none, in microseconds.
 const DEFAULT_OFFSETS: [i64; 5] = [-5_000_000, -1_000_000, 0, 1_000_000, 5_000_000];
-/// The most messages that have a handle at once. More would bury the picture.
+/// The most messages that have a handle at once. More would bury the picture, and a tap on any other offers Drop.
 const MAX_DROP_HANDLES: usize = 16;
 
 /// A kind of fault that the learner can choose.
@@ -178,11 +178,9 @@ impl Toolbox<'_> {
     pub fn handles(&self) -> Vec<Handle> {
         let mut handles: Vec<Handle> = self.machines().filter_map(|node| self.handle_on(node)).collect();
         if self.tool == Some(Tool::Drop) {
-            let is_shown =
-                |node: NodeId| self.casting.part(&self.view.nodes[node.index()]).hidden != Some(true);
-            let messages = self.view.in_flight.iter().filter(|it| !it.will_be_lost);
-            let shown = messages.filter(|it| is_shown(it.from.node) && is_shown(it.to.node));
-            handles.extend(shown.take(MAX_DROP_HANDLES).map(|it| Handle::new(Gesture::Drop(it.msg_id))));
+            handles.extend(
+                self.droppable().take(MAX_DROP_HANDLES).map(|it| Handle::new(Gesture::Drop(it.msg_id))),
+            );
         }
         handles.push(Handle::new(Gesture::Partition));
         handles.extend(self.has_cut_link().then(|| Handle::new(Gesture::Heal)));
@@ -217,6 +215,15 @@ impl Toolbox<'_> {
     /// Returns the nodes that get handles.
     pub fn machines(&self) -> impl Iterator<Item = &NodeView> {
         self.members().filter(|node| self.casting.takes_tools(node))
+    }
+
+    /// Returns the messages on the stage that haven't been lost already, oldest first.
+    pub fn droppable(&self) -> impl Iterator<Item = &InFlightMessage> {
+        let is_shown = |node: NodeId| self.casting.part(&self.view.nodes[node.index()]).hidden != Some(true);
+        self.view
+            .in_flight
+            .iter()
+            .filter(move |it| !it.will_be_lost && is_shown(it.from.node) && is_shown(it.to.node))
     }
 
     fn members(&self) -> impl Iterator<Item = &NodeView> {

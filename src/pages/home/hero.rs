@@ -172,7 +172,7 @@ fn render_stage() -> View {
     session::provide();
     let (run, playback, editor) = (use_run(), use_playback(), use_editor());
     let (mode, setup, effects) = (use_view_mode(), use_stage_setup(), use_stage_effects());
-    let tools = Tools::provide(Signal::stored(ClockUse::default()));
+    let tools = Tools::provide(ClockUse::default());
     tools.choose(Some(Tool::Crash));
     let (timeline, staging) = match start().and_then(|timeline| Ok((timeline, staging()?))) {
         Ok(demo) => demo,

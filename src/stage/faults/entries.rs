@@ -7,6 +7,7 @@ mod node;
 use faultline_course::Verb;
 use faultline_i18n::tr;
 use faultline_model::{Duration, NodeId, format};
+use faultline_player::tools::ClockUse;
 use faultline_scene::{Gesture, Handle, Message, Names};
 use faultline_sim::{Action, AnyWorld, WorldView};
 
@@ -82,6 +83,7 @@ pub struct MenuContext<'a> {
     /// The current view of the world.
     pub view: &'a WorldView,
     pub names: &'a Names,
+    pub clocks: &'a ClockUse,
     /// The stage configuration, including the fault palette.
     pub config: &'a StageConfig,
     /// The world, for trying out actions. If `None`, entries that need it are omitted.
@@ -176,7 +178,10 @@ fn join_sections(mut first: Vec<Entry>, mut second: Vec<Entry>) -> Vec<Entry> {
 
 /// Returns the action that the shortcut `key` ("D" or "C") performs on `target`, if any.
 pub fn shortcut_action(view: &WorldView, config: &StageConfig, target: &Target, key: &str) -> Option<Action> {
-    let (_, items) = entries(MenuContext { names: &Names::default(), view, config, world: None }, target)?;
+    let (_, items) = entries(
+        MenuContext { clocks: &ClockUse::default(), names: &Names::default(), view, config, world: None },
+        target,
+    )?;
     items.into_iter().find(|entry| entry.shortcut == Some(key)).and_then(|entry| match entry.action {
         MenuAction::Apply(mut actions) if actions.len() == 1 => actions.pop(),
         _ => None,
@@ -201,7 +206,13 @@ mod tests {
 
     fn menu_entries(world: &dyn AnyWorld, config: &StageConfig, target: &Target) -> Vec<Entry> {
         entries(
-            MenuContext { names: &Names::default(), view: &world.view(), config, world: Some(world) },
+            MenuContext {
+                clocks: &ClockUse::default(),
+                names: &Names::default(),
+                view: &world.view(),
+                config,
+                world: Some(world),
+            },
             target,
         )
         .unwrap_or_default()
@@ -278,7 +289,13 @@ mod tests {
             let mut world = build_world(protocol.slug);
             (0..12).for_each(|_| _ = world.step());
             let (names, view, config) = (&Names::default(), &world.view(), &StageConfig::default());
-            let context = MenuContext { names, view, config, world: Some(world.as_ref()) };
+            let context = MenuContext {
+                clocks: &ClockUse::default(),
+                names,
+                view,
+                config,
+                world: Some(world.as_ref()),
+            };
             let lines =
                 flatten_submenus(more_entries(context)).into_iter().filter_map(|it| match it.action {
                     MenuAction::Perform(line) => Some(line),

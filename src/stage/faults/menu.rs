@@ -17,7 +17,7 @@ use crate::session::{
     use_stage_setup,
 };
 use crate::stage::context::{StageContext, use_stage};
-use crate::stage::handles;
+use crate::stage::{Tools, handles};
 use crate::ui::widgets::{Icon, LazyPane, MenuBox, focus_on, is_focus_lost, lazy};
 use crate::ui::*;
 
@@ -32,6 +32,8 @@ type Contents = Option<(String, Vec<Entry>)>;
 #[derive(Clone, Copy)]
 struct Browser {
     editor: RunEditor,
+    /// Computes the entries afresh, for an action that is valid at this very event.
+    list: Callback<(), Contents>,
     contents: Memo<Contents>,
     /// The selector of the element that shows the entries.
     root: &'static str,
@@ -44,19 +46,29 @@ struct Browser {
 }
 
 impl Browser {
-    fn new(root: &'static str, contents: Memo<Contents>, on_done: impl Fn(MenuAction) + 'static) -> Browser {
+    fn new(
+        root: &'static str,
+        list: impl Fn() -> Contents + 'static,
+        on_done: impl Fn(MenuAction) + 'static,
+    ) -> Browser {
         let (path, request) = (RwSignal::new(vec![]), RwSignal::new(None));
-        Browser { editor: use_editor(), contents, root, path, request, on_done: Callback::new(on_done) }
+        let list = Callback::new(move |()| list());
+        let contents = Memo::new(move |_| list.run(()));
+        Browser { editor: use_editor(), list, contents, root, path, request, on_done: Callback::new(on_done) }
     }
 
     /// Returns the entries of the open submenu, or else those at the top.
     fn entries(self) -> Vec<Entry> {
+        self.level(self.contents.get())
+    }
+
+    fn level(self, contents: Contents) -> Vec<Entry> {
         let descend =
             |entries: Vec<Entry>, label: &String| match entries.into_iter().find(|it| it.label == *label) {
                 Some(Entry { action: MenuAction::OpenSubmenu(inner), .. }) => inner,
                 _ => vec![],
             };
-        self.path.read().iter().fold(self.contents.get().unwrap_or_default().1, descend)
+        self.path.read().iter().fold(contents.unwrap_or_default().1, descend)
     }
 
     fn title(self) -> String {
@@ -65,7 +77,11 @@ impl Browser {
     }
 
     fn select(self, index: usize) {
-        let Some(Entry { label, action, .. }) = untrack(|| self.entries()).into_iter().nth(index) else {
+        let (shown, fresh) = untrack(|| (self.entries(), self.level(self.list.run(()))));
+        // Labels can repeat, so a change of the list is the only reason to go by them.
+        let is_chosen = |entry: &&Entry| shown.get(index).is_some_and(|it| it.label == entry.label);
+        let chosen = fresh.get(index).filter(is_chosen).or_else(|| fresh.iter().find(is_chosen));
+        let Some(Entry { label, action, .. }) = chosen.cloned() else {
             return;
         };
         let result = match &action {
@@ -200,22 +216,37 @@ pub fn pause_while(is_open: impl Fn() -> bool + 'static) {
     });
 }
 
-fn with_context<T>(run: CurrentRun, setup: StageSetup, read: impl FnOnce(MenuContext<'_>) -> T) -> Option<T> {
-    let (view, names, config) = (&run.view(), &run.names(), &setup.config());
-    run.with_timeline(|timeline| read(MenuContext { view, names, config, world: Some(timeline.world()) }))
+/// The parts of the page that entries are computed from.
+#[derive(Clone, Copy)]
+struct Sources {
+    run: CurrentRun,
+    setup: StageSetup,
+    tools: Option<Tools>,
+}
+
+impl Sources {
+    fn new() -> Sources {
+        Sources { run: use_run(), setup: use_stage_setup(), tools: use_context() }
+    }
+
+    fn with<T>(self, read: impl FnOnce(MenuContext<'_>) -> T) -> Option<T> {
+        let (view, names, config) = (&self.run.view(), &self.run.names(), &self.setup.config());
+        let clocks = &self.tools.map(|tools| tools.clocks.read_value()).unwrap_or_default();
+        self.run
+            .with_timeline(|it| read(MenuContext { view, names, clocks, config, world: Some(it.world()) }))
+    }
 }
 
 /// Returns lines of script that are valid at the cursor.
-pub fn example_commands(run: CurrentRun, setup: StageSetup) -> Vec<String> {
-    untrack(|| with_context(run, setup, commands)).unwrap_or_default()
+pub fn example_commands() -> Vec<String> {
+    untrack(|| Sources::new().with(commands)).unwrap_or_default()
 }
 
 /// The menu of rarer faults.
 #[component]
 pub fn MoreMenu(close: Callback<bool>, open_command: Callback<()>) -> impl IntoView {
-    let (run, setup) = (use_run(), use_stage_setup());
-    let contents =
-        Memo::new(move |_| Some((tr!("More faults").to_owned(), with_context(run, setup, more_entries)?)));
+    let sources = Sources::new();
+    let contents = move || Some((tr!("More faults").to_owned(), sources.with(more_entries)?));
     let browser = Browser::new(".menu", contents, move |action| {
         close.run(true);
         if action == MenuAction::OpenCommand {
@@ -228,8 +259,19 @@ pub fn MoreMenu(close: Callback<bool>, open_command: Callback<()>) -> impl IntoV
 /// A button for each action on a machine, a message or a link.
 #[component]
 pub fn Actions(target: Target) -> impl IntoView {
-    let (run, setup) = (use_run(), use_stage_setup());
-    let contents = Memo::new(move |_| with_context(run, setup, |context| entries(context, &target))?);
+    let (run, sources) = (use_run(), Sources::new());
+    let (is_message, playback) = (matches!(target, Target::Msg(_)), use_playback());
+    // Listing the entries tries some of them on copies of the world, which is too slow to do at every event.
+    let occasion = Memo::new(move |_| match is_message || !playback.is_playing() {
+        true => (Some(run.revision()), None),
+        false => {
+            (None, run.with_timeline(|it| it.interventions().partition_point(|act| act.after < it.cursor())))
+        }
+    });
+    let contents = move || {
+        occasion.track();
+        untrack(|| sources.with(|context| entries(context, &target)))?
+    };
     let browser = Browser::new(".target-actions", contents, |_| {
         request_animation_frame(|| {
             _ = is_focus_lost() && (focus_on(".target-actions button") || focus_on("[role=tabpanel]"));
@@ -261,18 +303,19 @@ fn context_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
             focus_on(".picture [id^=node-]");
         }
     });
-    let contents = Memo::new(move |_| menu_contents(stage, &target));
-    effect(move |_| {
-        if contents.with(Option::is_none) {
-            open.set(None);
-        }
-    });
+    let sources = Sources::new();
+    let contents = move || menu_contents(stage, sources, &target);
     let browser = Browser::new(".menu", contents, move |action| {
         close.run(true);
         if let MenuAction::Use(handle) = action {
             handles::activate(stage, &handle);
         }
         keep_focus_on_stage(stage.run);
+    });
+    effect(move |_| {
+        if browser.contents.with(Option::is_none) {
+            open.set(None);
+        }
     });
     let style = Signal::derive(move || {
         let height = (browser.entries().len() + 1) * ROW_PX + FRAME_PX;
@@ -298,12 +341,13 @@ pub fn keep_focus_on_stage(run: CurrentRun) {
 
 /// Returns `true` if the menu for `target` has any entries.
 pub fn has_actions(stage: StageContext, target: &Target) -> bool {
-    untrack(|| menu_contents(stage, target)).is_some_and(|(_, items)| !items.is_empty())
+    let sources = Sources { run: stage.run, setup: stage.setup, tools: None };
+    untrack(|| menu_contents(stage, sources, target)).is_some_and(|(_, items)| !items.is_empty())
 }
 
-fn menu_contents(stage: StageContext, target: &Target) -> Contents {
+fn menu_contents(stage: StageContext, sources: Sources, target: &Target) -> Contents {
     match stage.stack_of(target) {
         Some(stack) => Some(stack_entries(&stack, &stage.scene.get().handles)),
-        None => with_context(stage.run, stage.setup, |context| entries(context, target))?,
+        None => sources.with(|context| entries(context, target))?,
     }
 }

@@ -49,7 +49,7 @@ fn Instruction() -> impl IntoView {
             return tr!("Tap a machine or a message to look inside it.").to_owned();
         };
         let about_clocks =
-            Some(tools.clocks.read().sentence.clone()).filter(|it| is_skewing.get() && !it.is_empty());
+            Some(tools.clocks.read_value().sentence.clone()).filter(|it| is_skewing.get() && !it.is_empty());
         about_clocks.unwrap_or_else(|| tools.obstacle(tool).unwrap_or(tool.instruction()).to_owned())
     });
     let takes_requests = move || tools.run.view().nodes.iter().any(|node| !node.operations.is_empty());
@@ -84,7 +84,7 @@ fn ClockOptions() -> impl IntoView {
     let setting = move |label, setting: ClockSetting| {
         choice(
             label,
-            move || setting.stops(&tools.clocks.read()),
+            move || setting.stops(&tools.clocks.read_value()),
             move || Some(setting.value(tools.run.view().nodes.get(owner.get()?.index())?)),
             move |value| _ = owner.get_untracked().inspect(|node| tools.act(setting.action(*node, value))),
         )
@@ -103,7 +103,7 @@ fn ClockOptions() -> impl IntoView {
 fn CommandForm() -> impl IntoView {
     let tools = expect_context::<Tools>();
     let (line, error) = (RwSignal::new(String::new()), RwSignal::new(None::<String>));
-    let examples = example_commands(tools.run, tools.setup);
+    let examples = example_commands();
     let submit = move |event: SubmitEvent| {
         event.prevent_default();
         let result = tools.editor.perform(line.get_untracked().trim());

@@ -2,7 +2,7 @@
 
 use faultline_course::Verb;
 use faultline_i18n::{tr, translate};
-use faultline_player::tools::{ClockSetting, ClockUse};
+use faultline_player::tools::ClockSetting;
 use faultline_sim::{Action, Correction, Disk, NodeView, Status};
 
 use super::{Entry, MenuAction, MenuContext, delays, join_sections, or_default};
@@ -100,7 +100,7 @@ fn clock_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
     let settings =
         [(Verb::Drift, tr!("Rate"), ClockSetting::Rate), (Verb::Skew, tr!("Offset"), ClockSetting::Offset)];
     for (_, label, setting) in settings.into_iter().filter(|(verb, ..)| context.allows(*verb)) {
-        let stops = setting.stops(&ClockUse::default());
+        let stops = setting.stops(context.clocks);
         entries.push(Entry::presets(label, Icon::Clock, stops, |value| vec![setting.action(node, value)]));
     }
     if context.allows(Verb::Jump) {
