@@ -62,6 +62,9 @@ test('an open prediction keeps its run as it is, and its future out of sight', a
   await toggleDetails(player, true);
   await expect(player.caption).toContainText('Answer the question first');
   await expect(player.act({ crash: 'A1' })).rejects.toThrow(/Answer the question first/);
+  for (const name of ['To the end', 'One event forward', 'Play'] as const) await player.press(name);
+  await expect(player.button('Play')).toBeVisible();
+  expect((await player.view()).event).toBe(event);
   await expect(await player.inspect('Model checker')).toContainText('Answer the question first');
   await player.inspect('Events');
   await expect(page.locator('.lazy[aria-busy]')).toHaveCount(0);
@@ -81,6 +84,8 @@ for (const restriction of ['hide', 'lock']) {
   test(`${restriction}=details applies to the button and the key`, async ({ page, player }) => {
     await player.openLesson('message-loss', `?${restriction}=details`);
     await expect(page.getByRole('button', { name: 'Details', disabled: false })).toHaveCount(0);
+    await page.keyboard.press('?');
+    await expect(page.getByRole('region', { name: 'Keys' }), 'the keys are being heard').toBeVisible();
     await page.keyboard.press('w');
     await page.waitForLoadState('networkidle');
     await expect(player.lesson).toBeVisible();

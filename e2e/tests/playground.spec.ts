@@ -62,10 +62,10 @@ test('a change to the number of servers can be undone', { tag: '@core' }, async 
   await player.ready();
   await player.act({ crash: 'S3' });
   const digest = await player.digest();
-  await button(page, 'More servers').click();
-  await expect(player.node('S6')).toBeVisible();
+  await button(page, 'More servers').dblclick();
+  await expect(player.node('S7')).toBeVisible();
   await expect(player.button(/^Dares/)).toHaveCount(0);
-  await button(page, 'Undo').click();
+  await button(page, 'Undo').dblclick();
   await expect(button(page, 'Restart S3')).toBeVisible();
   await expect(player.button(/^Dares/)).toBeVisible();
   expect(await player.digest()).toBe(digest);

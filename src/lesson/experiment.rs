@@ -59,7 +59,7 @@ fn Experiments(player: LessonPlayer, open: Memo<bool>) -> impl IntoView {
     }
 }
 
-/// The state of one experiment. It lives as long as the lesson, so moving to another step doesn't cancel it.
+/// The state of one experiment. It outlives its view, so leaving the summary for a step doesn't cancel it.
 #[derive(Clone, Copy)]
 struct Experiment {
     info: StoredValue<ExperimentSummary>,

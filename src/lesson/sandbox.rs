@@ -24,6 +24,9 @@ use crate::platform::progress::ProgressStore;
 use crate::session::{CurrentRun, Playback, RunEditor, SessionError, use_editor, use_playback, use_run};
 use crate::ui::*;
 
+/// The number of restarts that can be undone.
+const MAX_UNDO: usize = 8;
+
 handle! {
     /// A copyable handle to a running sandbox. It keeps the player's lesson fitted to the run on the stage.
     Sandbox of SandboxState
@@ -41,8 +44,8 @@ pub struct SandboxState {
     scenario: Memo<Scenario>,
     /// Notifies its readers when the player gets another lesson.
     refitted: RwSignal<()>,
-    /// The run that Undo brings back.
-    previous: RwSignal<Option<Timeline>>,
+    /// The runs that Undo brings back, oldest first.
+    previous: RwSignal<Vec<Timeline>>,
 }
 
 impl Sandbox {
@@ -65,7 +68,7 @@ impl Sandbox {
             step,
             scenario: Memo::new(move |_| run.scenario().unwrap_or_default()),
             refitted: RwSignal::new(()),
-            previous: RwSignal::new(None),
+            previous: RwSignal::new(vec![]),
         });
         this.adopt();
         // The API and the model checker replace the run without going through the exchange.
@@ -97,11 +100,6 @@ impl Sandbox {
         view.into_view()
     }
 
-    fn set_lesson(self, lesson: Lesson) {
-        self.refitted.set(());
-        self.player.set_lesson(lesson);
-    }
-
     /// Takes over the run on the stage.
     fn adopt(self) {
         let fit = |timeline: &Timeline| match self.step {
@@ -109,14 +107,19 @@ impl Sandbox {
             None => adapt(&self.definition.read_value(), timeline.scenario()),
         };
         if let Some(lesson) = untrack(|| self.run.with_timeline(fit)) {
-            self.set_lesson(lesson);
+            self.refitted.set(());
+            self.player.set_lesson(lesson);
             self.player.adopt(None);
         }
     }
 
     /// Opens a run, paused, and keeps the current one for Undo.
     fn open(self, timeline: Timeline) {
-        self.previous.set(self.editor.open(timeline));
+        let replaced = self.editor.open(timeline);
+        self.previous.update(|previous| {
+            previous.extend(replaced);
+            previous.drain(..previous.len().saturating_sub(MAX_UNDO));
+        });
         self.adopt();
     }
 
@@ -130,8 +133,7 @@ impl Sandbox {
             let lesson = adapt(&self.definition.read_value(), scenario);
             let run =
                 prepare_setup(&lesson, 0, &Settings::default()).map_err(|it| SessionError(it.to_string()))?;
-            self.previous.set(self.editor.open(run.timeline));
-            self.set_lesson(lesson);
+            self.open(run.timeline);
             self.player.send(Navigation::Enter);
         }
         self.playback.set_playing(was_playing && self.plays_by_itself());
@@ -156,7 +158,7 @@ impl Sandbox {
 
     /// Brings back the run from before the last restart.
     fn undo(self) {
-        if let Some(timeline) = self.previous.try_update(Option::take).flatten() {
+        if let Some(timeline) = self.previous.try_update(Vec::pop).flatten() {
             self.editor.open(timeline);
             self.adopt();
             announce(tr!("Returned to the previous run."));

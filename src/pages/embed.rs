@@ -12,7 +12,7 @@ use leptos::ev::WheelEvent;
 use leptos::html::Div;
 
 use super::{lab, sandbox};
-use crate::lesson::{EmbeddedLessonPane, LessonStage, Sandbox};
+use crate::lesson::{EmbeddedLessonPane, LessonStage};
 use crate::platform::lab::EMBED_SLUG;
 use crate::platform::page_url::{Controls, EmbedView, PageUrl};
 use crate::session::{Feature, use_navigator, use_playback, use_run, use_stage_setup, use_view_mode};
@@ -116,7 +116,9 @@ pub fn Embed(mut url: PageUrl) -> impl IntoView {
     let footer = move || footer::view(title.get(), path.clone(), content == EmbedContent::Whole);
     let player = match sandbox_protocol {
         Some(_) if slug == EMBED_SLUG => lazy(tr!("The code lab"), move || load_lab_player(url.clone())),
-        Some(protocol) => sandbox_player(protocol, url, title),
+        Some(protocol) => {
+            lazy(tr!("The sandbox"), move || load_sandbox(protocol.clone(), url.clone(), title))
+        }
         None => view! { <Provider value=run>{lesson_player(&url, slug, title.get_untracked())}</Provider> },
     };
     view! {
@@ -154,7 +156,7 @@ fn lesson_player(url: &PageUrl, slug: String, title: String) -> View {
 fn sandbox_player(protocol: String, url: PageUrl, title: Signal<String>) -> View {
     let (view, controls) = (url.view, url.controls);
     sandbox::load(protocol, url, move |sandbox| match view {
-        None => lazy(tr!("The sandbox"), move || load_sandbox_view(sandbox, controls)),
+        None => sandbox.view(controls),
         Some(_) => view! {
             <main class="player" data-view=view_attribute(view)>
                 <h1 class="sr">{title.get()}</h1>
@@ -165,8 +167,8 @@ fn sandbox_player(protocol: String, url: PageUrl, title: Signal<String>) -> View
 }
 
 chunk! {
-    panes: fn load_sandbox_view(sandbox: Sandbox, controls: Controls) -> LazyPane {
-        Rc::new(move || untrack(|| sandbox.view(controls)))
+    sandbox: fn load_sandbox(protocol: String, url: PageUrl, title: Signal<String>) -> LazyPane {
+        Rc::new(move || sandbox_player(protocol.clone(), url.clone(), title))
     }
 }
 chunk! {

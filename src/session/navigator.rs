@@ -114,6 +114,11 @@ impl Navigator {
     }
 
     fn run_event(self) -> bool {
+        let is_new =
+            self.publisher.read(|engine| engine.timeline.cursor() == engine.timeline.len()) == Some(true);
+        if is_new && self.publisher.refuses_new_events() {
+            return false;
+        }
         let stepped = self.publisher.edit(|engine| engine.step(true)) == Some(true);
         if stepped {
             self.controller.send(Input::Event);

@@ -89,7 +89,7 @@ impl Playback {
 
     /// Starts playback, if a run is loaded.
     pub fn play(self) {
-        if untrack(|| self.run.is_loaded()) {
+        if untrack(|| self.run.is_loaded()) && !self.publisher.refuses_new_events() {
             self.set_playing(true);
         }
     }

@@ -114,6 +114,13 @@ impl Publisher {
         self.publish();
     }
 
+    /// Returns `true`, and shows the reason, if Details must not run on because the step's question is still open.
+    pub(super) fn refuses_new_events(self) -> bool {
+        let refusal =
+            untrack(|| self.setup.config().refusal.filter(|_| self.suspended.with(Option::is_some)));
+        refusal.inspect(|reason| notify(Severity::Info, *reason)).is_some()
+    }
+
     /// Returns the engine's cursor, which may be ahead of the published one.
     pub(super) fn cursor(self) -> u32 {
         self.read(|engine| engine.timeline.cursor()).unwrap_or(0)

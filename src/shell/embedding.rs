@@ -25,10 +25,11 @@ enum Start {
 }
 
 /// The features that an instructor can disable, with their checkbox labels.
-const PERMISSIONS: [(Feature, &str); 4] = [
+const PERMISSIONS: [(Feature, &str); 5] = [
     (Feature::Answers, msg!("Answer questions")),
     (Feature::Hints, msg!("Use hints")),
     (Feature::Faults, msg!("Inject faults")),
+    (Feature::Details, msg!("Inspect the run in detail")),
     (Feature::Share, msg!("Open the full site")),
 ];
 
@@ -194,8 +195,12 @@ fn select_field<T: Clone + PartialEq + 'static, const N: usize>(
 /// Renders the checkboxes for the features that learners can use.
 fn permission_fields(options: RwSignal<Snippet>, is_sandbox: bool) -> impl IntoView {
     let applies = move |feature: Feature| {
-        let diagram_only = is_sandbox || options.with(|snippet| snippet.diagram_only);
-        !diagram_only || matches!(feature, Feature::Faults | Feature::Share)
+        let diagram_only = options.with(|snippet| snippet.diagram_only);
+        match feature {
+            Feature::Faults | Feature::Share => true,
+            Feature::Hints | Feature::Details => !diagram_only,
+            Feature::Answers => !diagram_only && !is_sandbox,
+        }
     };
     let set_allowed = move |feature: Feature, enabled: bool| {
         options.update(|snippet| {

@@ -2,17 +2,13 @@
 
 mod tree;
 
-use std::ops::Range;
-
 use faultline_model::{SortedSet, Time, format};
 use faultline_sim::{Action, Timeline};
 
 use self::tree::BranchList;
 pub use self::tree::fork_origin;
 use crate::platform::page_url::Controls;
-use crate::session::{
-    Navigator, Speed, use_navigator, use_playback, use_run, use_stage_setup, use_view_mode,
-};
+use crate::session::{Navigator, Speed, use_navigator, use_playback, use_run, use_view_mode};
 use crate::ui::widgets::Icon;
 use crate::ui::*;
 
@@ -64,11 +60,9 @@ fn PlayButton() -> impl IntoView {
 /// The timeline slider, with a mark for each fault and fork.
 #[component]
 pub fn Rail() -> impl IntoView {
-    let (run, playback, mode, setup) = (use_run(), use_playback(), use_view_mode(), use_stage_setup());
+    let (run, playback, mode) = (use_run(), use_playback(), use_view_mode());
     let marks = Memo::new(move |_| {
-        // A fault that is still to come could give away the answer to an open question.
-        let last = if setup.config().refusal.is_some() { run.cursor() } else { run.len() };
-        run.with_timeline(|timeline| fault_events(timeline, run.start_cursor().max(run.start())..last))
+        run.with_timeline(|timeline| fault_events(timeline, run.start_cursor().max(run.start())))
             .unwrap_or_default()
     });
     // The events at which this branch forked from another, or another forked from it.
@@ -122,12 +116,12 @@ pub fn Rail() -> impl IntoView {
     }
 }
 
-/// Returns the event numbers of this branch's faults that were injected at the given positions.
-fn fault_events(timeline: &Timeline, positions: Range<u32>) -> Vec<u32> {
+/// Returns the event numbers of this branch's faults after position `start`.
+fn fault_events(timeline: &Timeline, start: u32) -> Vec<u32> {
     let is_routine = |action: &Action| {
         matches!(action, Action::Invoke(..) | Action::Deliver(_) | Action::Sync(_) | Action::ProcessNext(_))
     };
-    let interventions = timeline.interventions().iter().filter(|it| positions.contains(&it.after));
+    let interventions = timeline.interventions().iter().filter(|it| it.after >= start);
     interventions.filter(|it| !is_routine(&it.action)).map(|it| it.after + 1).collect()
 }
 

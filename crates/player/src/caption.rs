@@ -72,7 +72,8 @@ fn latest_decision(timeline: &Timeline, names: &Names, since: u32) -> Option<(u3
 }
 
 /// Returns the last event after position `since` that is a move, or that applies a rule and either follows from a move
-/// through messages alone, or hasn't been routine since position `oldest`.
+/// through messages alone, or hasn't been routine since position `oldest`. Nothing is news before the first move, and
+/// nor are a workload's requests.
 fn latest_news(timeline: &Timeline, oldest: u32, since: u32) -> Option<u32> {
     let events_after =
         |position: u32| (position + 1..=timeline.cursor()).filter_map(|it| Some((it, timeline.event(it)?)));
@@ -87,8 +88,13 @@ fn latest_news(timeline: &Timeline, oldest: u32, since: u32) -> Option<u32> {
         let is_reaction =
             event.kind == EventKind::Delivered && consequences.binary_search(&event.cause).is_ok();
         let follows = is_reaction || is_move(number);
+        let is_background = event.kind == EventKind::Invoked || news.is_none();
         consequences.extend(follows.then_some(number));
-        if event.rules.last().is_some_and(|rule| follows || uses[usize::from(rule.0)] <= max_uses) {
+        if event
+            .rules
+            .last()
+            .is_some_and(|rule| follows || !is_background && uses[usize::from(rule.0)] <= max_uses)
+        {
             news = Some(number);
         }
     }

@@ -12,7 +12,9 @@ use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 
 /// The least time for which a caption stays while the run plays, unless the learner acts.
-const READING_MS: f64 = 1_500.0;
+const READING_MS: f64 = 1_200.0;
+/// The same for the introduction, which tells the learner what to try.
+const INTRODUCTION_MS: f64 = 6_000.0;
 
 /// A caption, and the moment that it describes.
 #[derive(Clone, Default, PartialEq)]
@@ -23,7 +25,7 @@ struct Caption {
     revision: u64,
     /// The number of the learner's interventions.
     moves: usize,
-    written_at_ms: f64,
+    stays_until_ms: f64,
 }
 
 pub fn view(sandbox: Sandbox) -> View {
@@ -65,11 +67,13 @@ fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
     Memo::new(move |shown: Option<&Caption>| {
         let (revision, cursor, now_ms) = (run.revision(), run.cursor(), js_sys::Date::now());
         let has_stepped = last_cursor.get_value().is_some_and(|last| last.abs_diff(cursor) == 1);
+        let has_rewound =
+            last_cursor.get_value().is_some_and(|last| cursor < last || cursor == run.start_cursor());
         last_cursor.set_value(Some(cursor));
         let moves = run.with_timeline(|timeline| timeline.interventions().len()).unwrap_or(0);
-        match shown.filter(|shown| playback.is_playing() && shown.moves == moves) {
+        match shown.filter(|shown| playback.is_playing() && shown.moves == moves && !has_rewound) {
             Some(shown) if shown.revision == revision => return shown.clone(),
-            Some(shown) if now_ms - shown.written_at_ms < READING_MS => {
+            Some(shown) if now_ms < shown.stays_until_ms => {
                 // Reading the time makes this run again in the next frame.
                 playback.time_us();
                 return shown.clone();
@@ -86,7 +90,7 @@ fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
                 .next(),
             revision,
             moves,
-            written_at_ms: now_ms,
+            stays_until_ms: now_ms + if cursor == run.start_cursor() { INTRODUCTION_MS } else { READING_MS },
         };
         // Details keeps its introduction until the copy differs from the step's run, or while a question is open.
         let digest = |run: CurrentRun| run.with_timeline(Timeline::digest);

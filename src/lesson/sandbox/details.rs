@@ -71,10 +71,10 @@ impl SuspendedStep {
         })
     }
 
-    /// Returns the step's current branch, with the same cursor.
+    /// Returns the step's current branch, with the same cursor. It ends there if the rest is the answer to a question.
     pub fn copy_run(self) -> Option<Timeline> {
         self.player.run.with_timeline(|run| {
-            let mut copy = run.copy_until(run.len());
+            let mut copy = run.copy_until(if self.is_unanswered() { run.cursor() } else { run.len() });
             copy.seek(run.cursor());
             copy
         })

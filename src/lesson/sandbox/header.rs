@@ -67,20 +67,22 @@ fn title(sandbox: Sandbox, name: Memo<String>, is_embedded: bool) -> View {
 fn controls(sandbox: Sandbox) -> View {
     let is_own_page = sandbox.step.is_none();
     let undo = move |_| {
-        focus_on(".top .reset");
         sandbox.undo();
+        if sandbox.previous.with(Vec::is_empty) {
+            focus_on(".top .reset");
+        }
     };
     view! {
         {is_own_page.then(|| situations(sandbox))}
         {is_own_page.then(|| size(sandbox))}
         <span class="grow"></span>
         <button
-            type="button" class="btn quiet spare" aria-label=tr!("Undo") title=tr!("Back to the previous run")
-            disabled=move || sandbox.previous.with(Option::is_none) on:click=undo
+            type="button" class="btn quiet spare undo" aria-label=tr!("Undo") title=tr!("Back to the previous run")
+            disabled=move || sandbox.previous.with(Vec::is_empty) on:click=undo
         >
             {Icon::Undo.view()}<span class="word">{tr!("Undo")}</span>
         </button>
-        <button type="button" class="btn quiet spare reset" aria-label=tr!("Reset") on:click=move |_| sandbox.reset()>
+        <button type="button" class="btn quiet spare reset" aria-label=tr!("Reset") disabled=!sandbox.is_editable() on:click=move |_| sandbox.reset()>
             {Icon::Restart.view()}<span class="word">{tr!("Reset")}</span>
         </button>
         {about(sandbox)}
@@ -89,19 +91,23 @@ fn controls(sandbox: Sandbox) -> View {
 
 /// Renders Share and the More menu, which repeats the buttons that a phone has no room for.
 fn menu(sandbox: Sandbox, heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> View {
-    if use_restrictions().disables(Feature::Share) {
+    let restrictions = use_restrictions();
+    // Homework can be neither shared nor presented.
+    if sandbox.step.is_some() && restrictions.hidden.contains(&Feature::Share) {
         return view! { <ThemeButton/> };
     }
     let undo: MenuItem = (tr!("Undo"), Icon::Undo, Callback::new(move |()| sandbox.undo()));
     let reset: MenuItem = (tr!("Reset"), Icon::Restart, Callback::new(move |()| sandbox.reset()));
-    let own =
-        Signal::derive(
-            move || if sandbox.previous.with(Option::is_some) { vec![undo, reset] } else { vec![reset] },
-        );
+    let own = Signal::derive(move || match sandbox.previous.with(Vec::is_empty) {
+        _ if !sandbox.is_editable() => vec![],
+        true => vec![reset],
+        false => vec![undo, reset],
+    });
     let is_sharing = move || sheet.get() == Some(Sheet::Share);
     view! {
         <button
             type="button" class="btn quiet spare" aria-label=tr!("Share") aria-expanded=move || is_sharing().to_string()
+            hidden=restrictions.hidden.contains(&Feature::Share) disabled=restrictions.disables(Feature::Share)
             on:click=move |_| sheet.set((!is_sharing()).then_some(Sheet::Share))
         >
             {Icon::Share.view()}<span class="word">{tr!("Share")}</span>
@@ -113,9 +119,8 @@ fn menu(sandbox: Sandbox, heading: Signal<Heading>, sheet: RwSignal<Option<Sheet
 fn situations(sandbox: Sandbox) -> View {
     let definition = sandbox.definition.read_value();
     // With other settings, the run is no longer the situation, which can then be chosen again.
-    let current = Memo::new(move |_| {
-        sandbox.situation().filter(|_| sandbox.defaults().lesson == sandbox.scenario.read().lesson)
-    });
+    let current =
+        Memo::new(move |_| sandbox.situation().filter(|_| sandbox.defaults() == *sandbox.scenario.read()));
     let option = |(index, situation): (usize, &Lesson)| {
         view! { <option value=index prop:selected=move || current.get() == Some(index)>{situation.title.clone()}</option> }
     };

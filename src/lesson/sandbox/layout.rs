@@ -27,15 +27,11 @@ impl Sandbox {
     /// Renders the whole view, with the given playback controls.
     pub fn view(self, controls: Controls) -> View {
         let (definition, restrictions) = (self.definition.read_value(), use_restrictions());
-        Tools::provide(Signal::stored(ClockUse {
-            sentence: definition.clocks.clone(),
-            offsets: definition.offsets.clone(),
-            skews_offset: definition.skews_offset,
-        }));
+        Tools::provide(ClockUse::of(&definition));
         provide_context(self.player);
         let (is_open, is_wide) = (use_panes().is_open, RwSignal::new(false));
-        is_open.set(!use_media_query(PANEL_COVERS_STAGE).get_untracked());
         let has_panel = !restrictions.disables(Feature::Details);
+        is_open.set(has_panel && !use_media_query(PANEL_COVERS_STAGE).get_untracked());
         let shows_panel = move || has_panel && is_open.get();
         view! {
             <div class="sandbox" class:panel-open=shows_panel class:panel-wide=is_wide>
@@ -48,6 +44,9 @@ impl Sandbox {
                     <div class="sandbox-foot">
                         {(controls != Controls::None).then(|| view! { <Transport controls/> })}
                         {has_panel.then(|| panel_buttons(is_open, is_wide))}
+                        {restrictions.locked.contains(&Feature::Details).then(|| view! {
+                            <button type="button" class="btn toggle-panel" disabled>{tr!("Show panel")}</button>
+                        })}
                     </div>
                 </main>
             </div>

@@ -12,6 +12,8 @@ pub fn popover(
     is_open: RwSignal<bool>,
     content: impl Fn() -> View + 'static,
 ) -> View {
+    // The content keeps its state, such as a running experiment, while it's folded away.
+    let was_opened = Memo::new(move |previous| previous == Some(&true) || is_open.get());
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" && !event.default_prevented() && is_open.get_untracked() {
             event.prevent_default();
@@ -27,7 +29,9 @@ pub fn popover(
             >
                 {label}
             </button>
-            <Show when=move || is_open.get()><div class="popover" tabindex="0">{untrack(&content)}</div></Show>
+            <Show when=move || was_opened.get()>
+                <div class="popover" tabindex="0" hidden=move || !is_open.get()>{untrack(&content)}</div>
+            </Show>
         </div>
     }
 }

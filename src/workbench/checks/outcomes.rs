@@ -53,7 +53,7 @@ fn render_outcome(search_panel: SearchPanel, outcome: Outcome) -> View {
     let bounds = result.finding.is_some().then(|| tr!("Bounds: {bounds}.", bounds = result.bounds) + " ");
     view! {
         <li class=class>
-            <h3 tabindex="-1"><span class="sign" aria-hidden="true">{symbol}</span>{heading}</h3>
+            <h2 tabindex="-1"><span class="sign" aria-hidden="true">{symbol}</span>{heading}</h2>
             <p class="result-summary">{config}</p>
             {counterexample}
             <p class="result-summary">{bounds}{format_stats(&result.stats)}"."</p>

@@ -1,4 +1,4 @@
-//! The state of the counterexample search, including past results. It persists while the panel is closed.
+//! The state of the counterexample search, including past results. It persists while other tabs are open.
 
 use std::rc::Rc;
 use std::time::Duration;
@@ -197,6 +197,14 @@ impl SearchPanel {
         announce(tr!("Search canceled."));
     }
 
+    /// Silently stops any search or playback of a counterexample, and forgets the results.
+    pub fn reset(self) {
+        self.task.set_value(None);
+        self.open_count.update_value(|count| *count += 1);
+        self.status.set(SearchStatus::Idle);
+        self.outcomes.set(vec![]);
+    }
+
     /// Drops the worker task asynchronously, because the caller is running inside that task's callback.
     fn release_task(self) {
         leptos::task::spawn_local(async move {
@@ -213,7 +221,7 @@ impl SearchPanel {
         });
         // Wait until the outcome has been rendered.
         request_animation_frame(|| {
-            focus_on(".result-list .outcome h3");
+            focus_on(".result-list .outcome h2");
         });
     }
 
