@@ -47,7 +47,7 @@ async function expectLatencies(player: Player) {
   const [header, ...rows] = await table(player, 'Operation latency');
   expect(header).toEqual(['client', 'request', 'response', 'invoked (us)', 'latency (us)']);
   const expected = history.map((operation) => [
-    operation.process,
+    operation.process.replace('C1', 'Ana'),
     operation.call,
     operation.result ?? 'pending',
     String(operation.invoked),

@@ -40,14 +40,14 @@ test('a causal chain can be followed by keyboard to the client request', async (
     await page.keyboard.press('Enter');
     await expect(heading).not.toHaveText(before!);
   }
-  await expect(panel.getByText('C1 is asked to write x=1')).toBeVisible();
+  await expect(panel.getByText('Ana is asked to write x=1')).toBeVisible();
   await expect(heading).toBeFocused();
-  await expect(player.liveRegion).toContainText('C1 is asked to write x=1');
+  await expect(player.liveRegion).toContainText('Ana is asked to write x=1');
   expect((await player.view()).event, 'following causes does not move the cursor').toBe(cursor);
 
   // Effects lead forward again, and "Go to event" moves the cursor.
   await panel.getByRole('list', { name: 'Effects' }).getByRole('button').first().click();
-  await expect(causes.first()).toContainText('C1 is asked to write x=1');
+  await expect(causes.first()).toContainText('Ana is asked to write x=1');
   await panel.getByRole('button', { name: /^Go to event/ }).click();
   await expect.poll(async () => (await player.view()).event).toBeLessThan(cursor);
   await panel.getByRole('button', { name: 'All events' }).click();
@@ -112,7 +112,7 @@ test('the running simulation never overwrites what is being typed', { tag: '@cor
   expect((await player.view()).nodes.filter((node) => !node.client)).toHaveLength(7);
 });
 
-test('packet loss acts on the live run, and rewinding undoes it', async ({ player }) => {
+test('packet loss acts on the live run, follows the cursor, and survives turning off a rule', async ({ player }) => {
   await player.openSandbox('raft', '?at=40');
   const loss = (await player.inspect('Settings')).getByRole('slider', { name: 'Packet loss' });
   await loss.press('End');
@@ -122,6 +122,10 @@ test('packet loss acts on the live run, and rewinding undoes it', async ({ playe
   await expect(loss).toHaveAttribute('aria-valuetext', '100%');
   await player.call('seek', { event: 40 });
   await expect(loss).toHaveAttribute('aria-valuetext', '0%');
+  await player.call('seek', { end: true });
+  await player.inspector.getByRole('switch', { name: 'Persist vote' }).uncheck();
+  expect((await player.view()).event).toBe(1);
+  await expect(loss).toHaveAttribute('aria-valuetext', '100%');
 });
 
 test('the URL can lock the settings and hide the model checker', async ({ player }) => {

@@ -149,6 +149,7 @@ test('the event number and logical time axes space events evenly', async ({ page
   const step = (await x(25)) - (await x(24));
   expect((await x(28)) - (await x(25))).toBeCloseTo(3 * step, 0);
   await player.spacetime.getByRole('combobox', { name: 'Axis' }).selectOption('Logical time');
+  await tool(player, /^Zoom to fit/).click();
   const events = await parseEvents(player);
   const timer = events.find((event) => /election timer fires/.test(event.text))!;
   const requests = events.filter((event) => event.kind === 'RequestVote' && event.from === timer.node && event.number > timer.number);
@@ -262,6 +263,7 @@ test('loading a small run hides the canvas of a large one', async ({ page, playe
   const shortTimeouts = { 'election-min': '12ms', 'election-max': '24ms', latency: 'constant 20ms' };
   await player.call('load', { protocol: 'raft', nodes: 5, params: shortTimeouts, seed: 1 });
   await player.act({ script: 'run 2s' });
+  await tool(player, /^Zoom to fit/).click();
   const canvas = player.spacetime.locator('canvas');
   await expect(canvas).toBeVisible();
   await player.call('load', { protocol: 'raft', nodes: 3, params: {}, seed: 1 });
@@ -270,7 +272,7 @@ test('loading a small run hides the canvas of a large one', async ({ page, playe
 
 test('the names of lanes and events follow the cast', async ({ player }) => {
   const expectLanes = async () => {
-    const names = (await player.view()).nodes.map(({ id }) => `Lane ${id}`);
+    const names = (await player.view()).nodes.map(({ id }) => `Lane ${id.replace('C1', 'Ana')}`);
     const lanes = player.spacetime.getByRole('group', { name: 'Lanes' }).getByRole('button');
     await expect.poll(() => lanes.evaluateAll((lanes) => lanes.map((lane) => lane.ariaLabel))).toEqual(names);
     await expect(player.spacetime.locator('.lane-name')).toHaveText(names.map((name) => name.slice(5)));

@@ -50,6 +50,15 @@ test('a log can be searched and an event traced to its causes @desktop @phone', 
   await expect(page.getByRole('button', { name: 'Lane bank' })).toHaveAttribute('aria-expanded', 'false');
 });
 
+test('the side panel lists the lines that caused a line', async ({ page, player }) => {
+  await page.goto('trace/');
+  await page.getByRole('button', { name: 'Try an example' }).click();
+  const cause = await lines(page).nth(3).locator('.log-text').innerText();
+  await lines(page).nth(6).click();
+  await player.inspector.getByRole('tab', { name: 'Causes' }).click();
+  await expect(player.inspector.getByRole('list', { name: 'Causes' }).getByRole('button').first()).toContainText(cause);
+});
+
 test('opens a log with 100,000 events on 40 hosts', async ({ page }) => {
   await upload(page, 'large.log', gossip(40, 100_000));
   await expect(page.getByText('100000 events on 40 hosts.').first()).toBeVisible();

@@ -78,7 +78,13 @@ fn single_page_tab(view: PanelView, name: &'static str, render: impl Fn() -> Vie
 #[component]
 pub fn Panel(content: PanelContent) -> impl IntoView {
     let PanelContent { mut figures, rule_card, restart, search_starts, .. } = content.clone();
-    expect_context::<checks::SearchPanel>().prepared_starts.set_value(search_starts);
+    let (search, evidence) = (expect_context::<checks::SearchPanel>(), checks::use_evidence());
+    search.prepared_starts.set_value(search_starts);
+    // Neither may follow the learner from Details back to the lesson.
+    on_cleanup(move || {
+        search.reset();
+        evidence.select(None);
+    });
     let on_stage = untrack(|| use_stage_setup().staging().casting.figure);
     figures.retain(|(_, kind)| Some(*kind) != on_stage);
     let sequence = vec![

@@ -3,7 +3,7 @@
 use crate::session::{Target, use_selection, use_view_mode};
 use crate::ui::*;
 
-/// The open tabs and panes. They outlive the workbench, so it reopens as it was left.
+/// The state of the side panel, which other parts of the page can open.
 #[derive(Clone, Copy)]
 pub struct Panes {
     /// Whether the side panel is showing.

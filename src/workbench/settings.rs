@@ -14,7 +14,9 @@ use faultline_sim::{Action, Scenario, Timeline};
 pub use switches::RuleSwitches;
 
 use super::PanelContent;
-use crate::session::{CurrentRun, Feature, SessionError, use_restrictions, use_run, use_stage_setup};
+use crate::session::{
+    CurrentRun, Feature, RunEditor, SessionError, use_editor, use_restrictions, use_run, use_stage_setup,
+};
 use crate::ui::widgets::LazyPane;
 use crate::ui::*;
 
@@ -77,6 +79,7 @@ pub fn current_value(timeline: &Timeline, knob: &str) -> Option<String> {
 #[derive(Clone, Copy)]
 struct Settings {
     run: CurrentRun,
+    editor: RunEditor,
     scenario: Memo<Scenario>,
     protocol: Memo<String>,
     restart: Restart,
@@ -86,7 +89,13 @@ impl Settings {
     fn new(restart: Restart) -> Settings {
         let run = use_run();
         let scenario = Memo::new(move |_| run.scenario().unwrap_or_default());
-        Settings { run, scenario, protocol: Memo::new(move |_| scenario.read().protocol.clone()), restart }
+        Settings {
+            run,
+            editor: use_editor(),
+            scenario,
+            protocol: Memo::new(move |_| scenario.read().protocol.clone()),
+            restart,
+        }
     }
 
     /// Returns the run's knobs. Tracks only the protocol, so that their fields outlive a restart.
@@ -115,14 +124,19 @@ impl Settings {
         Ok(())
     }
 
+    /// Restarts the run with a knob set to `value`. The network's sliders stay where they are.
     fn set(self, info: &KnobInfo, value: &str) -> Result<(), String> {
         let knob = info.knob.name;
+        let network =
+            untrack(|| self.run.with_timeline(|it| network::carried_over(it, knob))).unwrap_or_default();
         self.change(&tr!("{knob} is {value}"), |scenario| {
             scenario.overrides.retain(|(name, _)| name != knob);
             if value != info.default {
                 scenario.overrides.push((knob.to_owned(), value.to_owned()));
             }
-        })
+        })?;
+        network.into_iter().for_each(|action| self.editor.act_or_warn(action));
+        Ok(())
     }
 }
 

@@ -23,7 +23,7 @@ chunk! {
 
 pub fn view(workspace: Workspace, heading: Signal<Heading>) -> View {
     let (mode, sheet) = (use_view_mode(), RwSignal::new(None));
-    let tools = Tools::provide(Signal::stored(ClockUse::default()));
+    let tools = Tools::provide(ClockUse::default());
     // The tools would distract from the judge's run.
     let has_tools = Memo::new(move |_| {
         let is_own_run = workspace.run.is_loaded() && workspace.player.judged.with(Option::is_none);

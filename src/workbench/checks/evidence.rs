@@ -159,7 +159,8 @@ pub struct Evidence {
     selection: Selection,
     /// `None` until the chunk that computes the evidence has loaded.
     history: RwSignal<Option<Memo<Option<VerdictHistory>>>>,
-    selected: RwSignal<Option<Violation>>,
+    /// The selected violation, and the event at which it was reported, which identifies its run.
+    selected: RwSignal<Option<(Violation, Option<Event>)>>,
 }
 
 chunk! { extras: fn load_tracker() -> fn(Evidence) { Evidence::start_tracking } }
@@ -223,19 +224,20 @@ impl Evidence {
 
     /// Returns the violation that the learner selected, if its events are still part of the current branch.
     pub fn selected(self) -> Option<Violation> {
-        let violation = self.selected.get()?;
+        let (violation, event) = self.selected.get()?;
         let branch = self.run.branches().iter().position(|branch| branch.current);
-        (branch == Some(violation.branch) && self.run.len() >= violation.cursor).then_some(violation)
+        (branch == Some(violation.branch) && self.run.event(violation.cursor) == event).then_some(violation)
     }
 
     /// Keeps `violation` highlighted, or clears the selection if it is `None`.
     pub fn select(self, violation: Option<Violation>) {
-        self.selected.set(violation);
+        let event = violation.as_ref().and_then(|violation| untrack(|| self.run.event(violation.cursor)));
+        self.selected.set(violation.map(|violation| (violation, event)));
     }
 
     /// Selects `violation` and seeks to `event`.
     fn go_to(self, violation: &Violation, event: u32) {
-        self.selected.set(Some(violation.clone()));
+        self.select(Some(violation.clone()));
         self.selection.highlight(None);
         self.playback.pause_at(event);
         // Seeking rerenders the list, so restore keyboard focus to the same step.

@@ -1,8 +1,9 @@
 //! Sliders for the network's packet loss and latency, which act on the run without restarting it.
 
+use faultline_catalog as catalog;
 use faultline_course::Verb;
 use faultline_model::{Environment, Params, sort_by_key};
-use faultline_sim::Action;
+use faultline_sim::{Action, Timeline};
 
 use super::{current_value, initial_value};
 use crate::session::{use_editor, use_run, use_stage_setup};
@@ -19,12 +20,27 @@ pub fn Sliders() -> impl IntoView {
     }
 }
 
+/// Returns the actions that bring the sliders of a restarted run to where they are in `timeline`, except for the knob
+/// that is being `changed`.
+pub fn carried_over(timeline: &Timeline, changed: &str) -> Vec<Action> {
+    let tune = |knob: &str| {
+        let value = current_value(timeline, knob);
+        let is_tuned = knob != changed && value != initial_value(timeline.scenario(), knob);
+        value.filter(|_| is_tuned).map(|value| Action::Tune(knob.to_owned(), value))
+    };
+    ["loss", "latency"].into_iter().filter_map(tune).collect()
+}
+
 /// Renders a slider that stops at `presets` and at the run's own values. It needs the fault `verb` to be allowed.
 fn slider(label: &'static str, knob: &'static str, verb: Verb, presets: Vec<String>) -> View {
     let (run, editor, setup) = (use_run(), use_editor(), use_stage_setup());
-    let or_default = move |value: Option<Option<String>>| {
-        value.flatten().or_else(|| Environment::default().get(knob)).unwrap_or_default()
-    };
+    let protocol = Memo::new(move |_| run.metadata().map(|metadata| metadata.slug));
+    let default = Memo::new(move |_| {
+        let knobs = catalog::describe(protocol.get()?).ok()?.knobs;
+        knobs.into_iter().find(|info| info.knob.name == knob).map(|info| info.default)
+    });
+    let or_default =
+        move |value: Option<Option<String>>| value.flatten().or_else(|| default.get()).unwrap_or_default();
     let initial = Memo::new(move |_| or_default(run.with_timeline(|it| initial_value(it.scenario(), knob))));
     let current = Memo::new(move |_| or_default(run.with_timeline(|it| current_value(it, knob))));
     let stops = Memo::new(move |_| stops(knob, presets.clone(), [initial.get(), current.get()]));
