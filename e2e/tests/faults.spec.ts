@@ -262,6 +262,27 @@ test('each tool takes two taps, and moves no machine @desktop @phone', { tag: '@
   expect([nodes.every((it) => it.status === 'up'), links.some((it) => it.cut)]).toEqual([true, false]);
 });
 
+test('a write to an isolated leader is overwritten after healing', async ({ page, player }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto('sandbox/raft/');
+  await player.ready();
+  const logOf = async (id: string) => JSON.stringify(await player.call('detail', id));
+  await player.tool('Partition').click();
+  await player.node('S1').press('Enter');
+  await expect(page.getByText('Ana can still reach both sides')).toBeVisible();
+  await player.handle('Add item').click();
+  await player.perform('run 50ms\nrun until 2 leader');
+  expect(await logOf('S1')).toContain('eggs');
+  const rival = (await player.view()).nodes.find((it) => it.role === 'leader' && it.id !== 'S1')!.id;
+  await page.getByRole('button', { name: 'Request…' }).click();
+  await player.form.getByLabel('Value').fill('plums');
+  await player.form.getByLabel('To', { exact: true }).selectOption({ label: `${rival}, leader` });
+  await player.form.getByRole('button', { name: 'Send' }).click();
+  await player.handle('Heal').click();
+  await player.perform('run 600ms');
+  expect((await logOf('S1')).match(/eggs|plums/)?.[0]).toBe('plums');
+});
+
 test('a tap on a machine inspects it, even with Crash chosen', async ({ player }) => {
   await player.openSandbox('raft', '?at=40');
   const digest = await player.digest();

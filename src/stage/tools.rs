@@ -160,6 +160,9 @@ impl Tools {
             self.playback.pause();
             self.held_at.set_value(Some(self.run.cursor()));
         }
+        if let Some(Target::Node(node)) = target {
+            self.clock_owner.set(Some(node));
+        }
         self.selection.select(target);
     }
 

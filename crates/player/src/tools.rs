@@ -226,6 +226,15 @@ impl Toolbox<'_> {
             .filter(move |it| !it.will_be_lost && is_shown(it.from.node) && is_shown(it.to.node))
     }
 
+    /// Returns a user whom the partition leaves connected to all of its sides.
+    pub fn user_on_both_sides(&self) -> Option<&NodeView> {
+        let (groups, world) = (self.groups()?, self.timeline.world());
+        let reaches = |user: NodeId, group: &[NodeId]| group.iter().any(|&other| world.has_link(user, other));
+        let mut users =
+            self.members().filter(|it| it.is_client && self.casting.part(it).hidden != Some(true));
+        users.find(|it| groups.iter().all(|group| !group.contains(&it.node) && reaches(it.node, group)))
+    }
+
     fn members(&self) -> impl Iterator<Item = &NodeView> {
         self.view.nodes.iter().filter(|node| node.status != Status::Left)
     }

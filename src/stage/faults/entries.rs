@@ -9,7 +9,7 @@ use faultline_i18n::tr;
 use faultline_model::{Duration, NodeId, format};
 use faultline_player::tools::ClockUse;
 use faultline_scene::{Gesture, Handle, Message, Names};
-use faultline_sim::{Action, AnyWorld, WorldView};
+use faultline_sim::{Action, AnyWorld, NodeView, WorldView};
 
 pub use self::more::{commands, more_entries};
 use crate::session::{StageConfig, Target};
@@ -122,13 +122,7 @@ pub fn entries(context: MenuContext<'_>, target: &Target) -> Option<(String, Vec
     match target {
         Target::Node(node) => {
             let view = context.view.nodes.get(node.index())?;
-            let name = context.names.of(&view.id);
-            // A lesson may hide the role.
-            let title = match faultline_i18n::translate(&view.role) {
-                "" => name.to_owned(),
-                role => format!("{name}, {role}"),
-            };
-            Some((title, node::node_entries(view, context)))
+            Some((node_title(view, context.names), node::node_entries(view, context)))
         }
         Target::Msg(msg) => {
             let message = context.view.in_flight.iter().find(|message| message.msg_id == *msg)?;
@@ -151,6 +145,15 @@ pub fn entries(context: MenuContext<'_>, target: &Target) -> Option<(String, Vec
             Some((title, network::link_entries(forward, reverse, context.config)))
         }
         Target::Event(_) | Target::Kind(_) => None,
+    }
+}
+
+/// Returns a node's name and, unless the lesson hides it, its role.
+pub fn node_title(node: &NodeView, names: &Names) -> String {
+    match (names.of(&node.id), node.status_label.as_deref().unwrap_or(faultline_i18n::translate(&node.role)))
+    {
+        (name, "") => name.to_owned(),
+        (name, role) => format!("{name}, {role}"),
     }
 }
 

@@ -91,7 +91,7 @@ impl Browser {
             }
             MenuAction::OpenRequest(node) => {
                 self.request.set(Some(*node));
-                return self.focus(":is(select, input)".to_owned());
+                return self.focus("label:not(.minor) > :is(select, input)".to_owned());
             }
             MenuAction::Apply(actions) => {
                 actions.iter().try_for_each(|action| self.editor.act(action.clone()))

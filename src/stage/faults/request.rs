@@ -4,7 +4,9 @@ use faultline_model::{NodeId, OpForm};
 use faultline_sim::{Action, NodeView, Status, Timeline};
 use leptos::ev::SubmitEvent;
 
+use super::entries::node_title;
 use crate::session::{CurrentRun, use_editor, use_run, use_stage_setup};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
 
 /// The placeholder for the server that a client sends its request to.
@@ -143,19 +145,27 @@ pub fn RequestForm(
         error.set(result.err().map(|error| error.0));
         on_sent.inspect(|it| it.run(()));
     };
+    // With a target to choose, the form starts out as only a value and that target.
+    let is_expanded = RwSignal::new(false);
+    let is_brief = move || !is_expanded.get() && form.get().is_some_and(|it| it.template.contains(SERVER));
+    let expand = move |_| {
+        is_expanded.set(true);
+        request_animation_frame(|| _ = focus_on(".inline-form select"));
+    };
     let named_forms =
         move || forms.read().iter().map(|it| (it.clone(), translate(it.name).to_owned())).collect();
     view! {
-        <form class="inline-form" aria-label=tr!("Client request") on:submit=submit>
+        <form class="inline-form" class:brief=is_brief aria-label=tr!("Client request") on:submit=submit>
             {move || error.get().map(|text| view! { <p class="error" role="alert">{text}</p> })}
-            <Show when=move || { senders.read().len() > 1 }>
+            <Show when=move || { senders.read().len() > 1 && !is_brief() }>
                 {choice(tr!("From"), move || senders.get(), move || sender.get(), move |it| chosen_sender.set(Some(it)))}
             </Show>
-            <Show when=move || { forms.read().len() > 1 }>
+            <Show when=move || { forms.read().len() > 1 && !is_brief() }>
                 {choice(tr!("Type"), named_forms, move || form.get(), move |it| chosen_form.set(Some(it)))}
             </Show>
             {fields}
             <button class="btn p">{tr!("Send")}</button>
+            <Show when=is_brief><button type="button" class="btn quiet" on:click=expand>{tr!("Other requests")}</button></Show>
         </form>
     }
 }
@@ -181,7 +191,7 @@ fn field(
                     .nodes
                     .iter()
                     .filter(|it| !it.is_client)
-                    .map(|it| (it.id.clone(), run.name(&it.id)))
+                    .map(|it| (it.id.clone(), node_title(it, &run.names())))
                     .collect()
             };
             return choice(tr!("To"), servers, move || Some(draft.get()?.fields.get(index)?.1.clone()), set);
@@ -192,7 +202,7 @@ fn field(
         _ => tr!("Value"),
     };
     view! {
-        <label class:wide=placeholder == WHOLE>
+        <label class:wide=placeholder == WHOLE class:minor=placeholder == "{key}">
             <span>{label}</span>
             <input class="input" required=true autocapitalize="off" spellcheck="false" value=value on:input=move |event| set(event_target_value(&event))/>
         </label>

@@ -25,7 +25,7 @@ pub fn ToolStrip() -> impl IntoView {
     };
     let contents = move || {
         let Some(form) = tools.form.get() else { return untrack(|| view! { <Instruction/> }) };
-        request_animation_frame(|| _ = focus_on(".tool-form :is(select, input)"));
+        request_animation_frame(|| _ = focus_on(".tool-form label:not(.minor) > :is(select, input)"));
         untrack(|| {
             view! {
                 <div class="tool-form" on:keydown=on_keydown>
@@ -48,6 +48,12 @@ fn Instruction() -> impl IntoView {
         let Some(tool) = tools.chosen() else {
             return tr!("Tap a machine or a message to look inside it.").to_owned();
         };
+        if tool == Tool::Partition
+            && let Some(user) =
+                tools.with_toolbox(|it| Some(tools.run.name(&it.user_on_both_sides()?.id))).flatten()
+        {
+            return tr!("{user} can still reach both sides. Tap a machine or {user} to move them.");
+        }
         let about_clocks =
             Some(tools.clocks.read_value().sentence.clone()).filter(|it| is_skewing.get() && !it.is_empty());
         about_clocks.unwrap_or_else(|| tools.obstacle(tool).unwrap_or(tool.instruction()).to_owned())
