@@ -276,7 +276,7 @@ test('a write to an isolated leader is overwritten after healing', async ({ page
   const rival = (await player.view()).nodes.find((it) => it.role === 'leader' && it.id !== 'S1')!.id;
   await page.getByRole('button', { name: 'Request…' }).click();
   await player.form.getByLabel('Value').fill('plums');
-  await player.form.getByLabel('To', { exact: true }).selectOption({ label: `${rival}, leader` });
+  await player.form.getByLabel('Send to', { exact: true }).selectOption({ label: `${rival}, leader` });
   await player.form.getByRole('button', { name: 'Send' }).click();
   await player.handle('Heal').click();
   await player.perform('run 600ms');

@@ -194,7 +194,12 @@ fn field(
                     .map(|it| (it.id.clone(), node_title(it, &run.names())))
                     .collect()
             };
-            return choice(tr!("To"), servers, move || Some(draft.get()?.fields.get(index)?.1.clone()), set);
+            return choice(
+                tr!("Send to"),
+                servers,
+                move || Some(draft.get()?.fields.get(index)?.1.clone()),
+                set,
+            );
         }
         WHOLE => tr!("Operation"),
         "{key}" => tr!("Key"),
