@@ -204,7 +204,7 @@ test('search recovers from a worker that crashes or fails to start', async ({ pa
   await search(page).click();
   await expect(page.getByRole('alert')).toContainText('the worker crashed: out of memory');
   await search(page).click();
-  await expect(results(page).getByRole('heading', { level: 3 })).toContainText('Violated in 7 steps');
+  await expect(results(page).getByRole('heading', { level: 2 })).toContainText('Violated in 7 steps');
   // If no worker can be created, the search runs on the main thread.
   await page.evaluate(() => {
     (window as unknown as { Worker: unknown }).Worker = class {
@@ -214,7 +214,7 @@ test('search recovers from a worker that crashes or fails to start', async ({ pa
     };
   });
   await search(page).click();
-  await expect(results(page).getByRole('heading', { level: 3 })).toHaveCount(2);
+  await expect(results(page).getByRole('heading', { level: 2 })).toHaveCount(2);
 });
 
 test('detects a worker that dies silently', async ({ page, player }) => {
@@ -234,7 +234,7 @@ test('detects a worker that dies silently', async ({ page, player }) => {
   await expect(page.getByRole('alert')).toContainText('the worker stopped responding');
   expect(await player.digest(), 'the run is unchanged').toBe(digest);
   await search(page).click();
-  await expect(results(page).getByRole('heading', { level: 3 })).toContainText('Violated in 7 steps');
+  await expect(results(page).getByRole('heading', { level: 2 })).toContainText('Violated in 7 steps');
 });
 
 test('generic checkers report when and why a violation occurred, and link to evidence', { tag: '@core' }, async ({ page, player }) => {

@@ -13,6 +13,7 @@ test('a sandbox opens running, and tells who wins once the leader has crashed', 
   await player.tool('Crash server').click();
   await button(page, 'Crash S1').click();
   await expect(player.caption).toContainText(/S[2-5] wins a majority of the votes/, { timeout: 30_000 });
+  await expect(player.caption).toContainText('★ Crash the leader');
   await player.button('Dares 1/3').click();
   await expect(dares(page).first()).toHaveClass(/met/);
   await expect(button(page, 'Pause'), 'a star doesn’t stop the run').toBeVisible();
@@ -69,11 +70,32 @@ test('a change to the number of servers can be undone', { tag: '@core' }, async 
   await expect(button(page, 'Restart S3')).toBeVisible();
   await expect(player.button(/^Dares/)).toBeVisible();
   expect(await player.digest()).toBe(digest);
+  await button(page, 'Undo').click();
+  await expect(button(page, 'Restart S3'), 'and then the crash').toHaveCount(0);
+});
+
+test('the caption tells of an overwritten entry', async ({ page, player }) => {
+  await page.goto('sandbox/raft/?at=0');
+  await player.ready();
+  await player.perform('partition S1 C1 | S2 S3 S4 S5\ninvoke C1 write list=eggs\nrun 1s\npartition S1 | C1 S2 S3 S4 S5');
+  const leader = (await player.view()).nodes.findLast((node) => node.role === 'leader')!.id;
+  await player.perform(`invoke ${leader} write list=tea\nrun 300ms\nheal\nrun 300ms`);
+  await expect(player.caption).toContainText('S1: “I erase my log');
+});
+
+test('a passing violation stays in the caption and on the timeline', async ({ page, player }) => {
+  await page.goto('sandbox/lease-lock/?at=0');
+  await player.ready();
+  await player.act({ drift: 'Lock', ppm: 1_000_000 });
+  await player.stepUntil((view) => view.verdicts.some((verdict) => !verdict.holds));
+  await player.stepUntil((view) => view.verdicts.every((verdict) => verdict.holds));
+  await expect(player.caption).toContainText('Violated at');
+  await expect(page.locator('.rail .violated-at')).toHaveCount(1);
 });
 
 test('the caption ignores heartbeats, except when stepping', async ({ player }) => {
   await player.openSandbox('raft', '?at=200');
-  await expect(player.caption).toHaveText(/^S3 wins a majority[^.]*\.$/);
+  await expect(player.caption).toHaveText(/^S3 timed out first\. S3 wins a majority[^.]*\.$/);
   await player.press('One event forward');
   await expect(player.caption).toContainText('AppendEntries');
 });

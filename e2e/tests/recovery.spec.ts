@@ -107,6 +107,8 @@ test.describe('a sandbox', () => {
     await page.reload();
     expect(await snapshot(player)).toEqual(changed);
 
+    // Otherwise, the new run would start playing.
+    await page.emulateMedia({ reducedMotion: 'reduce' });
     await player.button('Reset').click();
     await expect(player.button('Undo')).toBeEnabled();
     await page.reload();

@@ -9,11 +9,12 @@ mod header;
 mod layout;
 
 use faultline_catalog as catalog;
+use faultline_course::moves::last_move;
 use faultline_course::sandbox::Sandbox as Definition;
 use faultline_course::{Lesson, Settings, plain_text};
 use faultline_player::prepare::prepare_setup;
 use faultline_player::sandbox::adapt;
-use faultline_player::{Navigation, RunId};
+use faultline_player::{AttemptInput, Navigation, Player, RunId};
 use faultline_sim::{Scenario, Timeline};
 
 use self::details::SuspendedStep;
@@ -152,13 +153,29 @@ impl Sandbox {
     fn reset(self) {
         match self.step.and_then(SuspendedStep::copy_run) {
             Some(copy) => self.open(copy),
-            None => self.start_over(&self.scenario.get_untracked()),
+            None => {
+                self.start_over(&self.scenario.get_untracked());
+                self.playback.set_playing(self.plays_by_itself());
+            }
         }
     }
 
-    /// Brings back the run from before the last restart.
+    /// Returns `true` if there is a move or a restart to undo. Reactive.
+    fn can_undo(self) -> bool {
+        self.is_editable() && (self.player.test(Player::has_acted) || !self.previous.with(Vec::is_empty))
+    }
+
+    /// Takes back the last move or, if there is none, brings back the run from before the last restart.
     fn undo(self) {
-        if let Some(timeline) = self.previous.try_update(Vec::pop).flatten() {
+        let has_acted = self.player.test(Player::has_acted);
+        if has_acted && self.run.branches().len() == 1 {
+            self.player.send(AttemptInput::Undo);
+        } else if has_acted {
+            // The player would keep only the current branch.
+            let start = self.run.start_cursor();
+            self.playback.pause_at(self.run.with_timeline(|run| last_move(run, start)).unwrap_or(start));
+            self.editor.fork();
+        } else if let Some(timeline) = self.previous.try_update(Vec::pop).flatten() {
             self.editor.open(timeline);
             self.adopt();
             announce(tr!("Returned to the previous run."));

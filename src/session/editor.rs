@@ -94,10 +94,17 @@ impl RunEditor {
         self.intervene(|timeline| timeline.act(action).map(drop).map_err(SessionError::from))
     }
 
-    /// Applies an intervention and shows a warning if it is rejected.
+    /// Applies an intervention and shows a warning if it is rejected. In the sandbox, one in the past goes on to play
+    /// its new branch, since it was only the rewind that paused the run.
     pub fn act_or_warn(self, action: Action) {
-        if let Err(SessionError(reason)) = self.act(action) {
-            notify(Severity::Warning, reason);
+        let plays_on = untrack(|| {
+            let is_rewound = self.run.cursor() < self.run.len();
+            is_rewound && self.publisher.shows_details.get() && !self.playback.reduces_motion()
+        });
+        match self.act(action) {
+            Ok(()) if plays_on => self.playback.play(),
+            Ok(()) => {}
+            Err(SessionError(reason)) => notify(Severity::Warning, reason),
         }
     }
 

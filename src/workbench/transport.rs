@@ -1,12 +1,14 @@
 //! Playback controls: step and play buttons, the timeline slider, the speed menu and the branch tree.
 
 mod tree;
+mod violations;
 
 use faultline_model::{SortedSet, Time, format};
 use faultline_sim::{Action, Timeline};
 
 use self::tree::BranchList;
 pub use self::tree::fork_origin;
+pub use self::violations::watch_violations;
 use crate::platform::page_url::Controls;
 use crate::session::{Navigator, Speed, use_navigator, use_playback, use_run, use_view_mode};
 use crate::ui::widgets::Icon;
@@ -16,6 +18,8 @@ use crate::ui::*;
 #[component]
 pub fn Transport(#[prop(default = Controls::Full)] controls: Controls) -> impl IntoView {
     let full = controls == Controls::Full;
+    let violations = watch_violations();
+    let violations = Signal::derive(move || violations.read().iter().map(|it| it.number).collect());
     view! {
         <div class="trans" role="group" aria-label=tr!("Transport")>
             <PlayButton/>
@@ -24,7 +28,7 @@ pub fn Transport(#[prop(default = Controls::Full)] controls: Controls) -> impl I
                 <Button icon=Icon::Back label=tr!("One event back") action=|it| _ = it.step_back()/>
                 <Button icon=Icon::Forward label=tr!("One event forward") action=|it| _ = it.step()/>
                 <Button icon=Icon::End label=tr!("To the end") action=Navigator::seek_to_end/>
-                <Rail/>
+                <Rail violations/>
             })}
             <Position/>
             {full.then(|| view! { <SpeedMenu/> <BranchList/> })}
@@ -59,7 +63,11 @@ fn PlayButton() -> impl IntoView {
 
 /// The timeline slider, with a mark for each fault and fork.
 #[component]
-pub fn Rail() -> impl IntoView {
+pub fn Rail(
+    /// The events to mark as violations.
+    #[prop(default = Signal::stored(vec![]))]
+    violations: Signal<Vec<u32>>,
+) -> impl IntoView {
     let (run, playback, mode) = (use_run(), use_playback(), use_view_mode());
     let marks = Memo::new(move |_| {
         run.with_timeline(|timeline| fault_events(timeline, run.start_cursor().max(run.start())))
@@ -96,6 +104,9 @@ pub fn Rail() -> impl IntoView {
             </For>
             <For each=move || marks.get() key=|mark| *mark let(mark)>
                 <i style=move || position_style(mark)></i>
+            </For>
+            <For each=move || violations.get() key=|event| *event let(event)>
+                <i class="violated-at" style=move || position_style(event)></i>
             </For>
             <input
                 type="range"

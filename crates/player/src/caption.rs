@@ -5,6 +5,7 @@
 
 use faultline_course::moves::last_move;
 use faultline_i18n::{tr, translate};
+use faultline_model::NodeId;
 use faultline_scene::Names;
 use faultline_sim::{EventKind, NodeView, Status, Timeline};
 
@@ -21,7 +22,13 @@ pub fn sentences(timeline: &Timeline, names: &Names, start: u32) -> Vec<String> 
     let oldest = timeline.cursor().saturating_sub(RECENT_EVENTS).max(timeline.start());
     let since = last_move(timeline, start).min(timeline.cursor());
     let turn = role_change(timeline, names, since.max(oldest));
-    let decision = latest_decision(timeline, names, turn.as_ref().map_or(since, |(event, _)| *event));
+    // The machine whose role has changed is heard first: a deposed leader, say, that erases its entries.
+    let decision = match turn.as_ref().and_then(|(number, _)| Some((*number, timeline.event(*number)?.node)))
+    {
+        Some((number, node)) => latest_decision(timeline, names, number - 1, Some(node))
+            .or_else(|| latest_decision(timeline, names, number, None)),
+        None => latest_decision(timeline, names, since, None),
+    };
     // A change of role needs no sequel, unless a machine has given a reason since.
     let is_sequel =
         |event: &u32| turn.is_none() && decision.as_ref().is_none_or(|(decided, _)| event > decided);
@@ -59,13 +66,38 @@ fn role_change(timeline: &Timeline, names: &Names, since: u32) -> Option<(u32, S
     }
     let (event, world) = (timeline.event(number)?, timeline.world());
     let rule = world.metadata().rule(event.rules.last()?)?;
-    Some((number, format!("{} {}.", names.of(world.cast().name(event.node)), translate(rule.sentence))))
+    let node = names.of(world.cast().name(event.node));
+    let change = format!("{node} {}.", translate(rule.sentence));
+    let is_first = timed_out_first(timeline, since, number) == Some(true);
+    Some((number, if is_first { format!("{} {change}", tr!("{node} timed out first.")) } else { change }))
 }
 
-/// Finds and quotes the last reason that a machine has given after position `since`.
-fn latest_decision(timeline: &Timeline, names: &Names, since: u32) -> Option<(u32, String)> {
+/// Returns whether the messages behind event `number` go back to a timeout that gave the same machine a new role, and
+/// that was the first of its kind after position `since`.
+fn timed_out_first(timeline: &Timeline, since: u32, number: u32) -> Option<bool> {
+    let (node, mut origin) = (timeline.event(number)?.node, number);
+    while timeline.event(origin)?.kind == EventKind::Delivered {
+        origin = timeline.event(origin)?.cause;
+    }
+    let timeout = timeline
+        .event(origin)
+        .filter(|it| it.kind == EventKind::Fired && (since + 1..number).contains(&origin))?;
+    let role_at =
+        |position| Some(timeline.world_after(position).stage_view().nodes.get(node.index())?.role.clone());
+    let mut earlier = (since + 1..origin).filter_map(|it| timeline.event(it));
+    Some(role_at(origin - 1) != role_at(origin) && earlier.all(|it| it.rules != timeout.rules))
+}
+
+/// Finds and quotes the last reason that `speaker`, or else any machine, has given after position `since`.
+fn latest_decision(
+    timeline: &Timeline,
+    names: &Names,
+    since: u32,
+    speaker: Option<NodeId>,
+) -> Option<(u32, String)> {
     let (system, cast) = (timeline.world().as_system()?, timeline.world().cast());
-    let latest = cast.iter().filter_map(|(node, _)| Some((node, system.decisions(node).last()?)));
+    let speakers = cast.iter().filter(|(node, _)| speaker.is_none_or(|it| it == *node));
+    let latest = speakers.filter_map(|(node, _)| Some((node, system.decisions(node).last()?)));
     let (node, decision) = latest.filter(|(_, it)| it.event > since).max_by_key(|(_, it)| it.event)?;
     let quote = tr!("“{label}”", label = names.in_text(&decision.reason.text));
     Some((decision.event, format!("{}: {quote}", names.of(cast.name(node)))))

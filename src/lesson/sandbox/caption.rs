@@ -1,6 +1,8 @@
 //! The sandbox's caption: what has just been decided and why, and which assumption the learner has broken.
 
+use faultline_course::moves::last_move;
 use faultline_course::{Block, plain_text};
+use faultline_model::format;
 use faultline_player::AttemptInput;
 use faultline_player::caption::sentences;
 use faultline_player::sandbox::broken_assumptions;
@@ -10,9 +12,12 @@ use super::Sandbox;
 use crate::session::CurrentRun;
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
+use crate::workbench::transport::watch_violations;
 
 /// The least time for which a caption stays while the run plays, unless the learner acts.
-const READING_MS: f64 = 1_200.0;
+const READING_MS: f64 = 1_000.0;
+/// The wait before looking for news again, after the learner's own move or when there was none.
+const RECHECK_MS: f64 = 350.0;
 /// The same for the introduction, which tells the learner what to try.
 const INTRODUCTION_MS: f64 = 6_000.0;
 
@@ -50,15 +55,53 @@ pub fn view(sandbox: Sandbox) -> View {
         )
     };
     view! {
-        <div class="sandbox-caption" class:warns=move || broken.read().is_some()>
+        <div class="sandbox-caption">
             // Focusing it unfolds a text that is too long for its box.
             <section aria-label=tr!("Caption") tabindex="0">
                 {demonstration}
+                {violation(sandbox)}
                 {move || broken.get().map(|text| view! { <p class="broken-assumption">{text}</p> })}
                 {text}
+                {new_star(sandbox, caption)}
             </section>
         </div>
     }
+}
+
+/// Renders the latest violation since the learner's last move, even if it's over.
+fn violation(sandbox: Sandbox) -> impl IntoView {
+    let (run, violations) = (sandbox.run, watch_violations());
+    let text = Memo::new(move |_| {
+        let latest = violations.read().iter().rfind(|it| it.number <= run.cursor())?.clone();
+        let is_recent = latest.number > run.with_timeline(|it| last_move(it, run.start_cursor()))?;
+        is_recent.then(|| {
+            tr!(
+                "Violated at {time}: {reason}",
+                time = format::timestamp(latest.event.at),
+                reason = latest.reason
+            )
+        })
+    });
+    move || text.get().map(|text| view! { <p class="violated-at">{text}</p> })
+}
+
+/// Renders the dare that has just been met, until the learner's next move.
+fn new_star(sandbox: Sandbox, caption: Memo<Caption>) -> impl IntoView {
+    let earned = RwSignal::new(None);
+    effect(move |before: Option<Vec<(String, bool)>>| {
+        let (before, dares) = (before.unwrap_or_default(), sandbox.dares());
+        if let Some((dare, _)) =
+            dares.iter().find(|(dare, is_met)| *is_met && before.contains(&(dare.clone(), false)))
+        {
+            earned.set(Some((dare.clone(), caption.with_untracked(|it| it.moves))));
+        }
+        dares
+    });
+    effect(move |_| {
+        let moves = caption.read().moves;
+        earned.maybe_update(|earned| earned.take_if(|it| it.1 != moves).is_some());
+    });
+    move || earned.get().map(|(dare, _)| view! { <p>"★ "{dare}</p> })
 }
 
 fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
@@ -90,7 +133,7 @@ fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
                 .next(),
             revision,
             moves,
-            stays_until_ms: now_ms + if cursor == run.start_cursor() { INTRODUCTION_MS } else { READING_MS },
+            stays_until_ms: now_ms,
         };
         // Details keeps its introduction until the copy differs from the step's run, or while a question is open.
         let digest = |run: CurrentRun| run.with_timeline(Timeline::digest);
@@ -98,7 +141,13 @@ fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
         if is_untouched || sandbox.player.refusal.get_value().is_some() {
             return Caption::default();
         }
-        run.with_timeline(write).unwrap_or_default()
+        let mut caption = run.with_timeline(write).unwrap_or_default();
+        caption.stays_until_ms += match shown {
+            _ if cursor == run.start_cursor() => INTRODUCTION_MS,
+            Some(shown) if shown.moves == moves && shown.sentences != caption.sentences => READING_MS,
+            _ => RECHECK_MS,
+        };
+        caption
     })
 }
 

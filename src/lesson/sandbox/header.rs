@@ -68,7 +68,7 @@ fn controls(sandbox: Sandbox) -> View {
     let is_own_page = sandbox.step.is_none();
     let undo = move |_| {
         sandbox.undo();
-        if sandbox.previous.with(Vec::is_empty) {
+        if !sandbox.can_undo() {
             focus_on(".top .reset");
         }
     };
@@ -77,8 +77,8 @@ fn controls(sandbox: Sandbox) -> View {
         {is_own_page.then(|| size(sandbox))}
         <span class="grow"></span>
         <button
-            type="button" class="btn quiet spare undo" aria-label=tr!("Undo") title=tr!("Back to the previous run")
-            disabled=move || sandbox.previous.with(Vec::is_empty) on:click=undo
+            type="button" class="btn quiet spare undo" aria-label=tr!("Undo")
+            disabled=move || !sandbox.can_undo() on:click=undo
         >
             {Icon::Undo.view()}<span class="word">{tr!("Undo")}</span>
         </button>
@@ -98,10 +98,10 @@ fn menu(sandbox: Sandbox, heading: Signal<Heading>, sheet: RwSignal<Option<Sheet
     }
     let undo: MenuItem = (tr!("Undo"), Icon::Undo, Callback::new(move |()| sandbox.undo()));
     let reset: MenuItem = (tr!("Reset"), Icon::Restart, Callback::new(move |()| sandbox.reset()));
-    let own = Signal::derive(move || match sandbox.previous.with(Vec::is_empty) {
+    let own = Signal::derive(move || match sandbox.can_undo() {
         _ if !sandbox.is_editable() => vec![],
-        true => vec![reset],
-        false => vec![undo, reset],
+        false => vec![reset],
+        true => vec![undo, reset],
     });
     let is_sharing = move || sheet.get() == Some(Sheet::Share);
     view! {
