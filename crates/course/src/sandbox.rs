@@ -24,6 +24,7 @@ pub struct Sandbox {
     /// One sentence on what the protocol uses clocks for. Empty if its presentation doesn't say.
     pub clocks: String,
     /// The offsets that a clock can be set to, in microseconds and in ascending order. One of them is 0.
+    /// Empty if the Skew tool's own will do.
     pub offsets: Vec<i64>,
     /// Whether the time of day matters more to the protocol than the rate of a clock.
     pub skews_offset: bool,
@@ -33,6 +34,8 @@ pub struct Sandbox {
     pub figures: Vec<(String, FigureKind)>,
     /// The starting points, of which there is at least one. The first is the default, and has the dares.
     pub situations: Vec<Lesson>,
+    /// Versions of the default situation for other numbers of servers, which need their own names, requests or text.
+    pub resized: Vec<Lesson>,
     /// Runs with a rule turned off that stop shortly before a violation, for failures that are too deep for the model
     /// checker to reach from the start.
     pub search_starts: Vec<Run>,
@@ -57,16 +60,33 @@ impl Sandbox {
         self.situations.iter().position(|it| it.slug == slug && it.protocol == scenario.protocol)
     }
 
+    /// Returns the version of the default situation that is written for `nodes` servers, or else for the next fewer.
+    pub fn default_for(&self, nodes: u16) -> &Lesson {
+        let default = &self.situations[0];
+        let versions = self.resized.iter().chain([default]);
+        versions.filter(|it| it.nodes <= nodes).max_by_key(|it| it.nodes).unwrap_or(default)
+    }
+
     /// Returns the default situation with `nodes` servers, and with the knobs that the learner has changed in `scenario`.
-    /// The other situations are scripted for their own size.
+    /// The other situations are scripted for their own size. A run that started from none keeps its own settings.
     pub fn resize(&self, scenario: &Scenario, nodes: u16) -> Scenario {
-        let Some(index) = self.situation_of(scenario).filter(|index| *index > 0) else {
-            return Scenario { nodes, ..scenario.clone() };
-        };
-        let (authored, mut resized) = (self.scenario(index), Scenario { nodes, ..self.scenario(0) });
-        let changes = scenario.overrides.iter().filter(|it| !authored.overrides.contains(it));
-        resized.overrides.extend(changes.cloned());
-        resized
+        let [old, new] =
+            [scenario.nodes, nodes].map(|it| self.default_for(it).scenario(&Settings::default()));
+        let situation = self.situation_of(scenario);
+        if let Some(index @ 1..) = situation {
+            let (authored, mut resized) = (self.scenario(index), Scenario { nodes, ..new });
+            let changes = scenario.overrides.iter().filter(|it| !authored.overrides.contains(it));
+            resized.overrides.extend(changes.cloned());
+            return resized;
+        }
+        let mut overrides = scenario.overrides.clone();
+        overrides.retain(|it| new.overrides.contains(it) || !old.overrides.contains(it));
+        for setting in new.overrides.into_iter().filter(|it| !old.overrides.contains(it)) {
+            if situation.is_some() && overrides.iter().all(|(knob, _)| *knob != setting.0) {
+                overrides.push(setting);
+            }
+        }
+        Scenario { nodes, overrides, ..scenario.clone() }
     }
 }
 

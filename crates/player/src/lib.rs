@@ -22,6 +22,7 @@ pub mod deck;
 pub mod demonstration;
 pub mod gestures;
 mod input;
+mod knobs;
 pub mod moves;
 pub mod pacing;
 pub mod pictures;
@@ -53,6 +54,7 @@ pub use input::{
     AttemptInput, DesignAction, DesignInput, DialInput, Input, Navigation, PlaygroundInput, QuestionInput,
     Touch, Transport,
 };
+pub use knobs::knob_value;
 pub use playback::{Playback, RunId};
 pub use player::{Player, PrimaryAction};
 pub use progress::{

@@ -31,9 +31,10 @@ pub fn adapt(sandbox: &Sandbox, scenario: &Scenario) -> Lesson {
     // Only the default situation is written for every size.
     let fits = |index: usize| sandbox.situations[index].nodes == scenario.nodes;
     let situation = sandbox.situation_of(scenario).map(|index| if fits(index) { index } else { 0 });
-    let authored = &sandbox.situations[situation.unwrap_or(0)];
+    let index = situation.unwrap_or(0);
+    let authored = if index == 0 { sandbox.default_for(scenario.nodes) } else { &sandbox.situations[index] };
     let mut lesson = fit(authored, scenario);
-    let is_variant = lesson.nodes != authored.nodes || !lesson.changed_knobs(authored).is_empty();
+    let is_variant = !fits(index) || !lesson.changed_knobs(authored).is_empty();
     let is_as_authored = !is_variant && lesson.seed == authored.seed;
     let has_setup = situation.is_some() && (is_as_authored || setup(&lesson).is_some());
     if !has_setup {

@@ -50,15 +50,16 @@ pub(crate) fn place(
         }
     }
     if scene.has_tools {
-        let buttons: Vec<Item> =
-            traffic.items.iter().filter_map(|item| traveling_drop_button(layout, scene, item)).collect();
-        traffic.items.extend(buttons);
+        for index in 0..traffic.items.len() {
+            let button = traveling_drop_button(layout, scene, &traffic.items[index], &traffic.items);
+            traffic.items.extend(button);
+        }
     }
     traffic
 }
 
-/// Returns the ✕ above a moving message, if it can be dropped.
-fn traveling_drop_button(layout: &Layout, scene: &Scene, item: &Item) -> Option<Item> {
+/// Returns the ✕ of a moving message, if it can be dropped. It takes the corner where it covers the fewest `others`.
+fn traveling_drop_button(layout: &Layout, scene: &Scene, item: &Item, others: &[Item]) -> Option<Item> {
     let message = scene.messages.iter().find(|message| item.key == Key::Message(message.id))?;
     let large = Envelope { font: layout.message_font, is_large: true };
     let offset = if item.bounds.height > large.paper().height {
@@ -66,8 +67,14 @@ fn traveling_drop_button(layout: &Layout, scene: &Scene, item: &Item) -> Option<
     } else {
         SMALL_DROP_OFFSET
     };
-    let button = waiting::drop_button(scene, message, item.at.moved(offset, 1.0))?;
-    Some(Item { origin: item.origin.map(|origin| origin.moved(offset, 1.0)), ..button })
+    let button_at = |offset: Point| {
+        let button = waiting::drop_button(scene, message, item.at.moved(offset, 1.0))?;
+        Some(Item { origin: item.origin.map(|origin| origin.moved(offset, 1.0)), ..button })
+    };
+    let covered = |button: &Item| {
+        others.iter().filter(|it| it.key != item.key && it.bounds.overlaps(button.bounds)).count()
+    };
+    [offset, point(-offset.x, offset.y)].into_iter().filter_map(button_at).min_by_key(covered)
 }
 
 /// Returns `true` if messages are envelopes, given their number. In the sandbox, so is a stream that can be dropped.

@@ -147,11 +147,22 @@ impl FaultHistory {
         }
     }
 
+    /// Returns `true` if at least half of the servers of some role are down now.
+    pub fn is_majority_down(&self, cast: &Cast) -> bool {
+        self.down.iter().any(|&node| self.lacks_majority(node, 0, cast))
+    }
+
+    /// Returns `true` if `node` is a server whose role would have no majority up after `more` crashes.
+    fn lacks_majority(&self, node: NodeId, more: usize, cast: &Cast) -> bool {
+        let peers = || cast.of_role(cast.role(node));
+        let down = peers().filter(|peer| self.down.contains(peer)).count() + more;
+        cast.kind(node) == Kind::Server && 2 * down >= peers().count()
+    }
+
     fn hazards_of_crash(&self, node: NodeId, cast: &Cast) -> Vec<Hazard> {
         let role = cast.role(node);
         let mut hazards = vec![Hazard::Crash, Hazard::CrashOf(role.to_owned())];
-        let down = cast.of_role(role).filter(|other| self.down.contains(other)).count() + 1;
-        if cast.kind(node) == Kind::Server && 2 * down >= cast.of_role(role).count() {
+        if self.lacks_majority(node, 1, cast) {
             hazards.push(Hazard::MajorityDown);
         }
         let servers = || ["server", "replica", "traitor"].into_iter().flat_map(|role| cast.of_role(role));

@@ -115,6 +115,15 @@ fn full_plays_verify_passes_a_course_lesson() {
     faultline().args(["verify", "message-loss"]).assert().code(0).stdout(passes);
 }
 
+/// The interface's language is set once per process, so this can't be among the other frame tests.
+#[test]
+#[ignore = "slow"]
+fn full_frames_fit_every_sandbox_in_spanish() {
+    for entry in faultline_catalog::protocols() {
+        faultline().args(["frames", "--sandbox", entry.slug, "--lang", "es"]).assert().code(0);
+    }
+}
+
 /// Writes the authoring guide's example lesson to a temporary file, with `from` replaced by `to`.
 fn example_lesson(name: &str, from: &str, to: &str) -> String {
     let guide = include_str!("../../../../docs/authoring.md");

@@ -108,7 +108,7 @@ impl BlockContext<'_> {
         }
     }
 
-    fn control(&self, ControlForm { label, run, values, start }: ControlForm) -> Control {
+    pub(super) fn control(&self, ControlForm { label, run, values, start }: ControlForm) -> Control {
         let (span, values) = (self.span_of(&run), values.labeled_values());
         let start = start.map_or(Some(0), |start| values.iter().position(|value| value.label == start));
         if start.is_none() || !(2..=MAX_STOPS).contains(&values.len()) {

@@ -13,10 +13,7 @@ use super::lower::{self, BlockContext};
 use super::{presentation, rules};
 use crate::runs::{new_timeline, run_script};
 use crate::sandbox::{Assumption, Sandbox};
-use crate::{Block, ClientRequest, Control, Labels, Lesson, Rules, Setting, Settings, Step};
-
-/// The offsets of a clock if neither the sandbox nor its playground has any, in microseconds.
-const DEFAULT_OFFSETS: [i64; 5] = [-5_000_000, -1_000_000, 0, 1_000_000, 5_000_000];
+use crate::{Block, ClientRequest, Control, Labels, Lesson, RuleCard, Rules, Setting, Settings, Step};
 
 /// Returns the text of the golden script with a given name, or an empty string if there is none.
 type ReadScript<'a> = &'a dyn Fn(&str) -> String;
@@ -61,7 +58,10 @@ impl BlockContext<'_> {
         read_script: ReadScript<'_>,
     ) -> CompileResult<Sandbox> {
         let mut form = self.parse::<Option<SandboxFile>>()?.unwrap_or_default().sandbox;
-        let default = self.default_situation(playground, &mut form);
+        let mut default = self.default_situation(playground, &mut form);
+        if let Some(ids) = &form.rules {
+            default.card = self.chosen_rules(&default.protocol, ids)?;
+        }
         let setup = new_timeline(default.scenario(&Settings::default()))
             .and_then(|mut timeline| run_script(&mut timeline, default.setup()).map(|()| timeline))
             .or_else(|error| Diagnostic::err(self.span_of_key("sandbox"), error.to_string()))?;
@@ -82,18 +82,37 @@ impl BlockContext<'_> {
             ),
         });
         let search_starts = search_starts.collect::<CompileResult<_>>()?;
-        Ok(Sandbox {
+        let mut sandbox = Sandbox {
             search_starts,
             figures: self.figures(&default, &mut form),
             assumptions: Assumption::all(spec, &default),
             protocol: default.protocol,
             clocks: form.clocks,
-            offsets: offsets.into_iter().find(|it| !it.is_empty()).unwrap_or(DEFAULT_OFFSETS.to_vec()),
+            offsets: offsets.into_iter().find(|it| !it.is_empty()).unwrap_or_default(),
             skews_offset: spec.reads_time_of_day,
             sizes: form.sizes,
             situations,
             setup_length: setup.interventions().len(),
-        })
+            resized: vec![],
+        };
+        for size in form.resized {
+            let mut lesson =
+                self.default_situation(sandbox.default_for(size.nodes).clone(), &mut size.into());
+            lesson.set.retain(|setting| !setting.value.is_empty());
+            lesson.steps[0].goals.clear();
+            sandbox.resized.push(lesson);
+        }
+        Ok(sandbox)
+    }
+
+    /// Returns the lines of a protocol's rule card that have the given IDs.
+    fn chosen_rules(&self, protocol: &str, ids: &[String]) -> CompileResult<RuleCard> {
+        let mut card = presentation::rule_card_of(protocol);
+        card.lines.retain(|line| ids.contains(&line.id));
+        match ids.iter().find(|id| card.lines.iter().all(|line| line.id != **id)) {
+            Some(id) => Diagnostic::err(self.span_of_key("sandbox"), format!("unknown rule `{id}`")),
+            None => Ok(card),
+        }
     }
 
     fn caption(&self, text: Option<&SpannedText>) -> Option<Vec<Block>> {
@@ -131,6 +150,10 @@ impl BlockContext<'_> {
         if let Some(requests) = form.requests.take() {
             let unlimited = |request| ClientRequest { times: Rules::UNLIMITED, ..self.request(request) };
             playground.get_or_insert_default().rules.requests = requests.into_iter().map(unlimited).collect();
+        }
+        if let Some(controls) = form.controls.take() {
+            playground.get_or_insert_default().controls =
+                controls.into_iter().map(|it| self.control(it)).collect();
         }
         let title = form.title.take().unwrap_or(title);
         let prose = self.caption(form.about.as_ref()).unwrap_or(prose);

@@ -143,7 +143,7 @@ impl Translation {
         translator.text(&mut sandbox.clocks);
         sandbox.figures.iter_mut().for_each(|(title, _)| translator.text(title));
         sandbox.assumptions.iter_mut().for_each(|assumption| translator.text(&mut assumption.text));
-        for situation in &mut sandbox.situations {
+        for situation in sandbox.situations.iter_mut().chain(&mut sandbox.resized) {
             *situation = translator.replace_values(situation);
             translator.lesson(situation);
             situation.lang.clone_from(&self.language);

@@ -1,11 +1,13 @@
 //! Finds the protocol's assumptions that a run has broken.
 
-use faultline_catalog::KnobInfo;
 use faultline_catalog::claims::{FaultHistory, Hazard};
+use faultline_catalog::{self as catalog, KnobInfo};
 use faultline_course::sandbox::{Assumption, Breach, Sandbox};
 use faultline_i18n::{tr, translate};
-use faultline_model::Probability;
+use faultline_model::{Environment, Params, Probability};
 use faultline_sim::{Action, Timeline};
+
+use crate::knob_value;
 
 /// Describes each assumption that the run has broken up to its cursor, starting with those of the safety properties.
 /// Nothing is replayed, so the time is linear in the number of interventions.
@@ -52,13 +54,35 @@ fn faults(sandbox: &Sandbox, timeline: &Timeline) -> Vec<(Hazard, String)> {
             _ => "",
         };
         let hazards = match action {
+            Action::Tune(knob, value) if knob == "latency" && slows_network(timeline, value) => {
+                vec![Hazard::Delay]
+            }
             Action::Tune(knob, value) => Hazard::of_network(knob, value).into_iter().collect(),
             _ => history.hazards(action, world),
         };
         faults.extend(hazards.into_iter().map(|hazard| (hazard, name.to_owned())));
         history.record(action);
     }
+    // Only progress needs a majority, and it resumes when the servers are back.
+    if !history.is_majority_down(world.cast()) {
+        faults.retain(|(hazard, _)| *hazard != Hazard::MajorityDown);
+    }
     faults
+}
+
+/// Returns `true` if `latency` has a higher median than the latency that the run started with.
+fn slows_network(timeline: &Timeline, latency: &str) -> bool {
+    const MAX_MEDIAN_MS: u32 = 60_000;
+    let median_ms = |text: &str| {
+        let mut network = Environment::default();
+        network.set("latency", text).ok()?;
+        Some((0..MAX_MEDIAN_MS).take_while(|ms| network.latency.cdf(f64::from(*ms) * 1_000.0) < 0.5).count())
+    };
+    let default = || {
+        let knobs = catalog::describe(&timeline.scenario().protocol).ok()?.knobs;
+        median_ms(&knobs.iter().find(|it| it.knob.name == "latency")?.default)
+    };
+    median_ms(latency) > knob_value(timeline, "latency", 0).map_or_else(default, median_ms)
 }
 
 /// Returns `true` if an action restores a default or drives the run by hand. The tests count these as faults, to be safe.
@@ -70,6 +94,11 @@ fn is_harmless(action: &Action) -> bool {
             | Action::Drift(_, 0)
             | Action::Skew(_, 0)
             | Action::Slow(_, 100)
+            | Action::DiskSlow(_, 100)
+            | Action::DiskLatency(_, None)
+            | Action::DiskFull(_, false)
+            | Action::Bandwidth(.., None)
+            | Action::SetFifo(.., true)
             | Action::Latency(.., None)
             | Action::SetLoss(.., Probability(0))
             | Action::SetDuplication(.., Probability(0))

@@ -5,6 +5,8 @@ use faultline_model::{Conditions, Kind, NodeId, SystemVerdict};
 use faultline_scene::{Casting, Tone};
 use faultline_sim::{Action, Timeline};
 
+use crate::knob_value;
+
 /// Returns the verdict to show in place of one with `tone`, if that would reassure while the system can't work.
 /// `start` is the end of the run's setup.
 pub(super) fn verdict(
@@ -24,7 +26,7 @@ pub(super) fn verdict(
     if servers.len() > 1 && !servers.iter().any(|&node| system.is_running(node)) {
         return Some(SystemVerdict::new(Tone::Bad, tr!("No server is running"), &[]));
     }
-    if loses_everything(timeline) {
+    if knob_value(timeline, "loss", timeline.cursor()) == Some("100%") {
         return Some(SystemVerdict::new(Tone::Warn, tr!("The network is losing every message"), &[]));
     }
     let can_reach = |a, b| a != b && timeline.world().has_link(a, b) && system.are_connected(a, b);
@@ -41,15 +43,4 @@ pub(super) fn verdict(
     let text =
         if system.is_running(id) { tr!("{node} can’t reach anyone") } else { tr!("{node} has stopped") };
     Some(SystemVerdict::new(Tone::Warn, text, &[id]))
-}
-
-fn loses_everything(timeline: &Timeline) -> bool {
-    let mut past = timeline.interventions().iter().rev().filter(|it| it.after < timeline.cursor());
-    let tuned = past.find_map(|it| match &it.action {
-        Action::Tune(knob, value) if knob == "loss" => Some(value),
-        _ => None,
-    });
-    let initial =
-        timeline.scenario().overrides.iter().rfind(|(knob, _)| knob == "loss").map(|(_, value)| value);
-    tuned.or(initial).is_some_and(|loss| loss == "100%")
 }

@@ -19,6 +19,10 @@ rules:
 sandbox:
   clocks: "Clocks are used for nothing: Ben-Or has no timeouts, and a round ends when enough messages have arrived."
   about: Three servers must agree on 0 or 1, but every round ties. Break the tie with a pause, or with a coin in Settings.
+  sizes: [3, 4, 5]
+  resized:
+    - nodes: 4
+      about: The servers must agree on 0 or 1. If their rounds keep tying, give them a coin in Settings.
   situations:
     - { title: Flipping coins, dare: coin, until: run }
     - { title: One server is paused, dare: without-s1, until: run until }

@@ -15,6 +15,12 @@ rules:
 sandbox:
   clocks: "Clocks are used for nothing: each message counts what its sender had seen, so the time makes no difference."
   about: A phone holds back a message until it has shown everything that its sender had seen. Drop one of Cleo’s questions.
+  sizes: [3, 4]
+  resized:
+    - nodes: 4
+      set: { name-Dave: Dan }
+      layout: { map: { wide: [". Bo .", "Cleo . Ana", ". Dan ."] } }
+      cast: { Dan: { color: teal, shows: [] } }
   situations:
     - { title: A delayed question, dare: pile-up }
     - { title: An answer before its question, dare: answer-first }

@@ -60,6 +60,20 @@ sandbox:
   clocks: Merging never looks at the time. Clocks only decide when to resend.
   figures: { Copies: logs }
   about: Each phone edits its own copy of a list, and merges what the other sends. Partition them, edit, and heal.
+  sizes: [2, 3]
+  resized:
+    - nodes: 3
+      about: Each phone edits its own copy of a list, and merges what the others send. Partition them, edit, and heal.
+      set: { name-S3: Cleo }
+      layout: { map: { wide: [". Cleo .", "Ana . Bo"] } }
+      cast: { Cleo: { drawing: cleo, color: teal, screen: { app: list, title: Groceries } } }
+      requests:
+        - { id: ana-adds, by: Ana, label: Add milk, run: add milk, when: { observe: { name: replica1.items, is: 0 } } }
+        - { id: ana-removes, by: Ana, label: Remove, run: remove milk, when: { observe: { name: replica1.items, is: 1 } } }
+        - { id: bo-adds, by: Bo, label: Add milk, run: add milk, when: { observe: { name: replica2.items, is: 0 } } }
+        - { id: bo-removes, by: Bo, label: Remove, run: remove milk, when: { observe: { name: replica2.items, is: 1 } } }
+        - { id: cleo-adds, by: Cleo, label: Add milk, run: add milk, when: { observe: { name: replica3.items, is: 0 } } }
+        - { id: cleo-removes, by: Cleo, label: Remove, run: remove milk, when: { observe: { name: replica3.items, is: 1 } } }
   situations:
     - { title: Editing offline, dare: merge, until: heal }
     - { title: An add races a remove, dare: milk-returns, until: run 5s }

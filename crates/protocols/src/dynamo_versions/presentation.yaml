@@ -48,6 +48,10 @@ sandbox:
   requests:
     - { id: ana-adds, by: Ana, label: Add item, run: add $ at Oslo, values: [milk, tea, eggs] }
     - { id: bo-adds, by: Bo, label: Add item, run: add $ at Rome, values: [rice, jam, bread] }
+  sizes: [2, 3, 4]
+  resized:
+    - { nodes: 3, set: { name-Sz: Lima }, cast: { Lima: { color: teal } } }
+    - { nodes: 4, set: { name-S4: Quito }, cast: { Quito: { color: amber } } }
   situations:
     - { title: Two siblings, dare: merge, until: invoke Ana add tea }
     - { title: The latest write wins, dare: lose-a-write, until: run }

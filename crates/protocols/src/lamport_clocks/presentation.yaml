@@ -47,6 +47,14 @@ sandbox:
   clocks: "Clocks are used for nothing: Lamport clocks count events, so the time of day and its rate make no difference."
   figures: { Events: events }
   about: A shop and a bank count their events. Each message carries its sender’s count, and the receiver jumps past it.
+  sizes: [2, 3, 4]
+  resized:
+    - nodes: 3
+      about: Each machine counts its events. A message carries its sender’s count, and the receiver jumps past it.
+      set: { name-R: Depot }
+      layout: ring
+      cast: { Depot: { drawing: database, color: teal } }
+    - { nodes: 4, set: { name-S: Courier }, cast: { Courier: { drawing: phone, color: amber } } }
   situations:
     - { title: One counter is far ahead, dare: jump, until: run until }
     - { title: An effect before its cause, dare: before-its-cause }

@@ -34,6 +34,9 @@ sandbox:
   clocks: The longest chain wins, whatever the time. Here, a miner’s clock only sets how fast it finds blocks.
   figures: { Chains: lanes }
   about: Everyone follows the longest chain. Pay the shop, mine a secret chain that pays you instead, and publish it.
+  sizes: [1, 2, 3]
+  resized:
+    - { nodes: 2, set: { name-M1: "" } }
   situations:
     - { title: A fork, dare: fork, until: heal }
     - { title: Your secret chain is ahead, dare: live-double-spend, until: invoke You publish }

@@ -14,6 +14,27 @@ sandbox:
   layout: ring
   figures: { Votes: tally }
   about: You’re headquarters, and a traitor. Give each general an order. They compare notes and follow the majority.
+  sizes: [3, 4, 5]
+  resized:
+    - nodes: 3
+      set: { name-L3: "" }
+      requests:
+        - { id: ana-attack, by: HQ, label: Attack, run: tell Ana attack, when: { observe: { name: traitors.owed, is: 2 } } }
+        - { id: ana-retreat, by: HQ, label: Retreat, run: tell Ana retreat, when: { observe: { name: traitors.owed, is: 2 } } }
+        - { id: bo-attack, by: HQ, label: Attack, run: tell Bo attack, when: { observe: { name: traitors.owed, is: 1 } } }
+        - { id: bo-retreat, by: HQ, label: Retreat, run: tell Bo retreat, when: { observe: { name: traitors.owed, is: 1 } } }
+    - nodes: 5
+      set: { name-L4: Dan }
+      cast: { Dan: { drawing: worker } }
+      requests:
+        - { id: ana-attack, by: HQ, label: Attack, run: tell Ana attack, when: { observe: { name: traitors.owed, is: 4 } } }
+        - { id: ana-retreat, by: HQ, label: Retreat, run: tell Ana retreat, when: { observe: { name: traitors.owed, is: 4 } } }
+        - { id: bo-attack, by: HQ, label: Attack, run: tell Bo attack, when: { observe: { name: traitors.owed, is: 3 } } }
+        - { id: bo-retreat, by: HQ, label: Retreat, run: tell Bo retreat, when: { observe: { name: traitors.owed, is: 3 } } }
+        - { id: cleo-attack, by: HQ, label: Attack, run: tell Cleo attack, when: { observe: { name: traitors.owed, is: 2 } } }
+        - { id: cleo-retreat, by: HQ, label: Retreat, run: tell Cleo retreat, when: { observe: { name: traitors.owed, is: 2 } } }
+        - { id: dan-attack, by: HQ, label: Attack, run: tell Dan attack, when: { observe: { name: traitors.owed, is: 1 } } }
+        - { id: dan-retreat, by: HQ, label: Retreat, run: tell Dan retreat, when: { observe: { name: traitors.owed, is: 1 } } }
   situations:
     - { title: Conflicting orders, dare: outvoted, until: run }
     - { title: A traitor and a lost message, dare: split }

@@ -63,6 +63,8 @@ sandbox:
   title: Nothing chosen yet
   about: Ana and Bo both want @sky. Claim it for one, and then for the other. A choice is final, so reset to play again.
   set: { thrifty: off }
+  resized:
+    - { nodes: 6, cast: { acceptor: { name: "A{n}" } } }
   situations:
     - title: Dueling proposers
       about: Each new ballot cancels the one before it. Keep retrying in time, and nothing is ever chosen.

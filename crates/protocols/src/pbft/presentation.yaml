@@ -38,6 +38,17 @@ sandbox:
   about: Kim keeps buying tickets from servers that vote on every sale. Pick a traitor in Settings.
   requests:
     - { id: buy, by: Kim, label: Buy, run: submit $, values: [jazz, rock, folk] }
+  sizes: [4, 5, 6, 7]
+  resized:
+    - nodes: 5
+      set: { quorum: "" }
+      controls:
+        - label: Traitor
+          run: "honest S1\nhonest S2\n$"
+          values: { None: honest S1, S1: lie S1 two-faced, S2: lie S2 two-faced }
+        - label: Shortcut
+          run: "tune quorum to 0\ntune matching-replies to on\n$"
+          values: { None: tune quorum to 0, 2 votes: tune quorum to 2, 1 reply: tune matching-replies to off }
   situations:
     - { title: A lying primary, dare: fire-the-liar, until: run }
     - { title: A quorum that is too small, dare: disagree }

@@ -85,8 +85,8 @@ rules! {
     RESTART_ELECTION = "restart-election",
         "didn't win a majority in time, so it starts another election in a new term", "Raft §5.2";
     GRANT_VOTE = "grant-vote",
-        "grants its vote because it hasn't voted for anyone else in this term and the candidate's log is \
-         at least as up to date",
+        "grants its vote because it hasn't voted for anyone else in this term and no rule bars the \
+         candidate's log",
         "Raft §5.2, §5.4.1";
     ONE_VOTE_PER_TERM = "one-vote-per-term",
         "denies its vote because it has already voted for another candidate in this term", "Raft §5.2";
@@ -101,8 +101,8 @@ rules! {
         "hasn't heard from a leader, so it asks whether it could win before starting a new term",
         "Raft dissertation §9.6";
     GRANT_PRE_VOTE = "grant-pre-vote",
-        "grants the pre-vote because it hasn't heard from a leader recently and the candidate's log is at \
-         least as up to date",
+        "grants the pre-vote because it hasn't heard from a leader recently and no rule bars the \
+         candidate's log",
         "Raft dissertation §9.6";
     LEADER_ALIVE = "leader-alive",
         "denies the pre-vote because a leader was active within the minimum election timeout",
@@ -166,7 +166,7 @@ rules! {
         "waits to retry because the response names no other server to try", "Raft §8";
     RETRY_REQUEST = "retry-request",
         "times out and tries the next server, using the same serial number", "Raft §8";
-    COMPLETE_REQUEST = "complete-request", "completes the request", "Raft §8";
+    COMPLETE_REQUEST = "complete-request", "stops waiting, because the request has an answer", "Raft §8";
     IGNORE_STALE_RESPONSE = "ignore-stale-response",
         "ignores the response because it doesn't match the pending request", "Raft §8";
     INSTALL_SNAPSHOT = "install-snapshot",

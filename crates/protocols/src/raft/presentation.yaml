@@ -146,6 +146,7 @@ sandbox:
     run 140ms
   requests:
     - { id: add-item, by: C1, label: Add item, run: write list=$, values: [milk, eggs, tea, jam, rice, bread, figs, salt, oats, kale, tuna] }
+  rules: [heartbeat, back, append, commit, count, store, vote, anyone, check, run, delay, win, retry, per-term, save, own, reset]
   situations:
     - title: A split vote
       about: The leader has crashed, and S2 and S5 have two votes each. Random timeouts will break the tie.

@@ -61,6 +61,14 @@ sandbox:
   layout: { map: { wide: ["Ana Map S1", ". . . S2 .", "Ana . S3"], tall: ["Ana Map", "S1 S2 S3"] } }
   figures: { Shards: logs }
   about: Each server owns a range of names, and can take 10 writes per second. Move a range in Settings.
+  sizes: [3, 4]
+  resized:
+    - nodes: 4
+      layout: auto
+      cast: { Ana: { links: [Map, S1, S2, S3, S4] } }
+      controls:
+        - { label: A–I on, run: invoke Map move A to $, values: { S1: S1, S2: S2, S3: S3, S4: S4 }, start: S1 }
+        - { label: J–L on, run: invoke Map move J to $, values: { S1: S1, S2: S2, S3: S3, S4: S4 }, start: S2 }
   situations:
     - { title: A shard on the move, dare: redirect, until: run }
     - { title: A move to a crashed server, dare: stall }

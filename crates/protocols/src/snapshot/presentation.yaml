@@ -49,6 +49,13 @@ sandbox:
   clocks: A snapshot needs no clock, because markers say when to record. Clocks only pace the payments here.
   figures: { Events: events }
   about: Two branches share €200 and keep paying each other. Take a snapshot while money is in flight.
+  sizes: [2, 3]
+  resized:
+    - nodes: 3
+      about: Three branches share €300 and keep paying each other. Take a snapshot while money is in flight.
+      set: { name-C: Oslo }
+      layout: { map: { wide: [". Oslo .", "Paris . Rome"] } }
+      cast: { Oslo: { drawing: bank, color: pink } }
   situations:
     - { title: Money in flight, dare: sixty-in-flight, until: run 2s }
     - { title: A snapshot without markers, dare: vanish-live }

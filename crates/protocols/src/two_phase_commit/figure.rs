@@ -8,7 +8,7 @@ use super::properties::participants;
 use super::{Coordinator, Global, Op, Outcome, Participant, Phase, TwoPhaseCommit, TxId};
 
 /// The most accounts that are drawn.
-const MAX_ACCOUNTS: usize = 2;
+const MAX_ACCOUNTS: usize = 4;
 
 /// Draws the latest transaction. An account that an earlier one has locked shows that one instead.
 pub(super) fn accounts(global: &Global<'_>) -> Locks {

@@ -89,6 +89,24 @@ sandbox:
   about: A transfer must happen at both banks or at neither. Send some money, and crash the coordinator after the votes.
   cast: { participant: { shows: [balance] } }
   words: { messages: { acknowledge: Ack } }
+  sizes: [3, 4, 5]
+  resized:
+    - nodes: 4
+      about: A transfer must happen at every bank or at none. Pay the others €10 each, and crash the coordinator after the votes.
+      set: { name-P3: Cleo }
+      layout: { map: { wide: [Coordinator, Ana Bo Cleo] } }
+      cast: { Cleo: { name: Cleo’s bank, color: teal } }
+      requests:
+        - { id: ana-pays, by: Coordinator, at: Ana, label: Pay all, run: transfer 10 P1 P2 P3 }
+        - { id: bo-pays, by: Coordinator, at: Bo, label: Pay all, run: transfer 10 P2 P1 P3 }
+        - { id: cleo-pays, by: Coordinator, at: Cleo, label: Pay all, run: transfer 10 P3 P1 P2 }
+    - nodes: 5
+      set: { name-P4: Dan }
+      layout: { map: { wide: [Coordinator, Ana Bo Cleo Dan] } }
+      cast: { Dan: { name: Dan’s bank, color: amber } }
+      requests:
+        - { id: ana-pays, by: Coordinator, at: Ana, label: Pay all, run: transfer 10 P1 P2 P3 P4 }
+        - { id: dan-pays, by: Coordinator, at: Dan, label: Pay all, run: transfer 10 P4 P1 P2 P3 }
   situations:
     - title: A crashed coordinator
       about: Both banks have voted yes, so neither may decide alone. Restart the coordinator to unlock them.

@@ -62,6 +62,14 @@ sandbox:
   figures: { Znodes: locks }
   requests:
     - { id: unlock, by: Ana, label: Unlock, run: unlock, when: { field: { node: Ana, path: role, is: holder } } }
+  sizes: [1, 3, 5]
+  resized:
+    - nodes: 3
+      layout: { map: { wide: [". S2 .", "S1 . S3", "Ana Bo Cleo"] } }
+      cast: { S1: { name: S1, links: [Ana, S2, S3] } }
+    - nodes: 5
+      layout: { map: { wide: [". S4 . S5 .", "S1 S2 S3", "Ana Bo Cleo"] } }
+      cast: { S1: { links: [Ana, S2, S3, S4, S5] } }
   situations:
     - { title: The holder crashes, dare: crash-the-holder, until: run until lock }
     - { title: A paused holder, dare: two-holders }

@@ -121,6 +121,21 @@ fn every_situation_and_size_starts_and_takes_its_requests() {
 }
 
 #[test]
+fn resizing_and_going_back_restores_the_dares() {
+    check_all(|sandbox| {
+        let default = sandbox.scenario(0);
+        let has_dares = |scenario: &Scenario| adapt(sandbox, scenario).steps[0].has_dares();
+        for &size in sandbox.sizes.iter().filter(|&&size| size != default.nodes) {
+            let resized = sandbox.resize(&default, size);
+            if has_dares(&resized) || !has_dares(&sandbox.resize(&resized, default.nodes)) {
+                return Err(format!("by way of {size} servers"));
+            }
+        }
+        Ok(())
+    });
+}
+
+#[test]
 fn every_default_situation_is_ready_to_play() {
     check_all(|sandbox| {
         let (lesson, timeline) = (&sandbox.situations[0], setup(&sandbox.situations[0]));
@@ -138,7 +153,7 @@ fn every_default_situation_is_ready_to_play() {
                 !sandbox.sizes.is_empty() && !sandbox.sizes.contains(&lesson.nodes),
                 "`sizes` lacks the default",
             ),
-            (!sandbox.offsets.contains(&0), "`offsets` lacks 0"),
+            (!sandbox.offsets.is_empty() && !sandbox.offsets.contains(&0), "`offsets` lacks 0"),
             (!broken_assumptions(sandbox, &timeline).is_empty(), "an assumption is already broken"),
         ];
         problems.iter().find(|it| it.0).map_or(Ok(()), |it| Err(it.1.to_owned()))

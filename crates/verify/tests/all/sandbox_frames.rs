@@ -36,10 +36,10 @@ fn every_sandbox_fits_a_laptop_and_a_phone() {
 
 #[test]
 #[ignore = "slow"]
-fn full_frames_fit_every_sandbox_in_an_embed_and_with_the_fewest_and_most_servers() {
+fn full_frames_fit_every_sandbox_in_an_embed_and_with_other_settings() {
     let [.., embed] = sandbox::ROOMS;
     assert_sandboxes_fit(sandbox::situations, &[embed]);
-    assert_sandboxes_fit(sandbox::extreme_sizes, &sandbox::ROOMS);
+    assert_sandboxes_fit(sandbox::variations, &sandbox::ROOMS);
 }
 
 #[test]

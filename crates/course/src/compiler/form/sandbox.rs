@@ -2,7 +2,9 @@
 
 use serde::Deserialize;
 
-use super::{FigureName, HueName, KnobsForm, LabelsForm, PartForm, RequestForm, SpannedMap, SpannedText};
+use super::{
+    ControlForm, FigureName, HueName, KnobsForm, LabelsForm, PartForm, RequestForm, SpannedMap, SpannedText,
+};
 use crate::Arrangement;
 
 /// A `presentation.yaml`, without the keys that lessons use.
@@ -20,6 +22,8 @@ pub(in crate::compiler) struct SandboxForm {
     /// Defaults to the playground's `clocks`, or else to a few seconds either way.
     pub offsets: Vec<String>,
     pub sizes: Vec<u16>,
+    /// The changes that some of those sizes need, in ascending order.
+    pub resized: Vec<SizeForm>,
     /// The panel's figures by their titles. Defaults to the playground's, unless that belongs on the stage.
     pub figures: SpannedMap<FigureName>,
     /// The title of the default situation. Defaults to the playground's.
@@ -40,6 +44,29 @@ pub(in crate::compiler) struct SandboxForm {
     pub before: Option<SpannedText>,
     pub dots: Option<bool>,
     pub requests: Option<Vec<RequestForm>>,
+    pub controls: Option<Vec<ControlForm>>,
+    pub rules: Option<Vec<String>>,
+}
+
+/// Changes to the default situation from a number of servers on. The keys are those of [`SandboxForm`].
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::compiler) struct SizeForm {
+    pub nodes: u16,
+    about: Option<SpannedText>,
+    #[serde(default)]
+    set: KnobsForm,
+    layout: Option<Arrangement>,
+    #[serde(default)]
+    cast: SpannedMap<PartForm>,
+    requests: Option<Vec<RequestForm>>,
+    controls: Option<Vec<ControlForm>>,
+}
+
+impl From<SizeForm> for SandboxForm {
+    fn from(SizeForm { nodes, about, set, layout, cast, requests, controls }: SizeForm) -> SandboxForm {
+        SandboxForm { nodes: Some(nodes), about, set, layout, cast, requests, controls, ..Self::default() }
+    }
 }
 
 /// A starting point other than the default one.

@@ -2,9 +2,9 @@
 
 use faultline_course::Lesson;
 use faultline_course::runs::run_script;
-use faultline_model::{Figure, FigureKind, Tone};
+use faultline_model::{Figure, FigureKind, NodeId, Tone};
 use faultline_player::sandbox::{adapt, broken_assumptions};
-use faultline_sim::{Scenario, Timeline, system_verdict};
+use faultline_sim::{Action, Scenario, Timeline, system_verdict};
 
 use super::{adopt, load, requests, setup};
 
@@ -184,4 +184,25 @@ fn only_the_faults_that_a_protocol_excludes_break_an_assumption() {
     let mut demo = Demo::new("snapshot");
     demo.run("tune loss to 20%");
     assert_eq!(demo.broken(), "Broken assumption: no message is lost.");
+}
+
+#[test]
+fn a_slower_network_is_a_delay_but_a_return_to_normal_is_not() {
+    let (mut demo, node) = (Demo::new("lease-lock"), NodeId(0));
+    demo.run("tune latency to constant 1ms");
+    for action in [Action::DiskLatency(node, None), Action::Bandwidth(node, NodeId(2), None)] {
+        demo.timeline.act(action).unwrap();
+    }
+    assert_eq!(demo.broken(), "");
+    demo.run("tune latency to constant 5s");
+    assert!(demo.broken().contains("delayed for long"));
+}
+
+#[test]
+fn a_majority_that_is_back_up_breaks_no_assumption() {
+    let mut demo = Demo::new("ben-or");
+    demo.run("crash S1; crash S2");
+    assert!(demo.broken().contains("a majority"));
+    demo.run("restart S1");
+    assert!(!demo.broken().contains("a majority"));
 }

@@ -9,7 +9,7 @@ use faultline_player::Touch;
 use faultline_player::sandbox::adapt;
 use faultline_player::tools::{ClockUse, Response, Tool, Toolbox};
 use faultline_scene::{Gesture, Target};
-use faultline_sim::{Action, Run, Scenario, Timeline, system_verdict};
+use faultline_sim::{Action, Run, Scenario, Status, Timeline, system_verdict};
 
 use super::{check_all, load, requests, setup};
 
@@ -69,6 +69,14 @@ impl Bench {
         assert!(!system_verdict(self.timeline.world()).text.is_empty());
     }
 
+    /// Returns `true` if every machine is running and no link is cut.
+    fn is_healthy(&self, tool: Tool) -> bool {
+        self.with(tool, |toolbox| {
+            let has_stopped = toolbox.machines().any(|it| matches!(it.status, Status::Down | Status::Paused));
+            !has_stopped && !toolbox.view.links.iter().any(|link| link.cut)
+        })
+    }
+
     /// Uses a tool on its first and last targets, and undoes that. Returns `false` if it was never accepted.
     fn try_tool(&mut self, tool: Tool) -> bool {
         const MAX_WAITED_EVENTS: usize = 100;
@@ -83,9 +91,11 @@ impl Bench {
             is_accepted |= self.touch(tool, touch);
             self.run();
         }
+        let protocol = self.timeline.scenario().protocol.clone();
         for touch in self.touches(tool, true) {
-            self.touch(tool, &touch);
+            assert!(self.touch(tool, &touch), "{protocol} refuses {touch:?}");
         }
+        assert!(self.is_healthy(tool), "{protocol} offers no way to undo {tool:?}");
         self.run();
         is_accepted
     }
