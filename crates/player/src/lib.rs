@@ -23,6 +23,7 @@ pub mod deck;
 pub mod demonstration;
 pub mod gestures;
 mod input;
+mod knobs;
 pub mod moves;
 pub mod pacing;
 pub mod pictures;
@@ -54,6 +55,7 @@ pub use input::{
     AttemptInput, DesignAction, DesignInput, DialInput, Input, Navigation, PlaygroundInput, QuestionInput,
     Touch, Transport,
 };
+pub use knobs::knob_value;
 pub use playback::{Playback, RunId};
 pub use player::{Player, PrimaryAction};
 pub use progress::{
