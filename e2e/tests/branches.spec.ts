@@ -24,6 +24,7 @@ test('comparing two branches reports their first difference', { tag: '@core' }, 
   await expect(summary).toHaveText(new RegExp(`Next in B: ${dropped}\\.$`));
   await expect(panel.getByRole('img', { name: /^Branches A and B on a shared time axis/ })).toBeVisible();
 
+  await expect(panel.getByRole('figure').getByRole('img')).toHaveCount(2);
   const finalState = panel.getByRole('table', { name: 'Final state' });
   const length = finalState.getByRole('row', { name: /^length/ });
   const branches = await player.call<Branch[]>('branches');

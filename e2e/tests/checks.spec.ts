@@ -38,6 +38,7 @@ for (const [protocol, name] of [['raft', 'Persist vote'], ['raft', 'Commit curre
     await settings.getByRole('switch', { name }).uncheck();
     await settings.getByRole('button', { name: 'Find a failure' }).click();
     await results(page).getByRole('button', { name: 'Watch it' }).click({ timeout: 30_000 });
+    await expect(player.inspector.getByRole('button', { name: 'Pause' })).toBeFocused();
     const violation = page.locator('.tab-badge');
     await expect(violation).toHaveCount(0);
     await expect(violation).toBeVisible({ timeout: 40_000 });

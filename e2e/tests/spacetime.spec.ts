@@ -271,8 +271,8 @@ test('loading a small run hides the canvas of a large one', async ({ page, playe
 });
 
 test('the names of lanes and events follow the cast', async ({ player }) => {
-  const expectLanes = async () => {
-    const names = (await player.view()).nodes.map(({ id }) => `Lane ${id.replace('C1', 'Ana')}`);
+  const expectLanes = async (client = 'Ana') => {
+    const names = (await player.view()).nodes.map(({ id }) => `Lane ${id.replace('C1', client)}`);
     const lanes = player.spacetime.getByRole('group', { name: 'Lanes' }).getByRole('button');
     await expect.poll(() => lanes.evaluateAll((lanes) => lanes.map((lane) => lane.ariaLabel))).toEqual(names);
     await expect(player.spacetime.locator('.lane-name')).toHaveText(names.map((name) => name.slice(5)));
@@ -293,6 +293,6 @@ test('the names of lanes and events follow the cast', async ({ player }) => {
   await player.call('load', { protocol: 'raft', nodes: 2 });
   await player.call('load', { run });
   await player.call('seek', { end: true });
-  await expectLanes();
+  await expectLanes('C1');
   await expect(marker(player, 2)).toHaveAccessibleName(/^C /);
 });

@@ -8,13 +8,14 @@ use std::rc::Rc;
 
 use faultline_check::history::History as Operations;
 use faultline_chunk::chunk;
+use faultline_model::FigureKind;
 
 use crate::session::{use_run, use_stage_setup};
 use crate::stage::Stage;
 use crate::ui::widgets::{LazyPane, lazy};
 use crate::ui::*;
 
-chunk! { panels: pub fn load_compare() -> LazyPane { Rc::new(|| view! { <compare::Compare/> }) } }
+chunk! { panels: pub fn load_compare(figure: Option<FigureKind>) -> LazyPane { Rc::new(move || view! { <compare::Compare figure/> }) } }
 
 chunk! { order: pub fn load_order() -> LazyPane { Rc::new(|| view! { <order::OrderingExercise/> }) } }
 chunk! {

@@ -87,17 +87,20 @@ pub fn Panel(content: PanelContent) -> impl IntoView {
     });
     let on_stage = untrack(|| use_stage_setup().staging().casting.figure);
     figures.retain(|(_, kind)| Some(*kind) != on_stage);
+    let main_figure = figures.first().map(|(_, kind)| *kind);
     let sequence = vec![
         Page::new(PanelView::Sequence, tr!("Diagram"), || view! { <Diagram kind=RunKind::Sandbox/> }),
         Page::lazy(PanelView::Events, tr!("Events"), load_events),
-        Page::lazy(PanelView::Compare, tr!("Compare"), history::load_compare).unless_predicting(),
+        Page::lazy(PanelView::Compare, tr!("Compare"), move || history::load_compare(main_figure)),
     ];
     let mut tabs = vec![
         (tr!("Sequence"), sequence),
         single_page_tab(PanelView::State, tr!("State"), || view! { <State/> }),
     ];
     tabs.extend(
-        rule_card.map(|card| single_page_tab(PanelView::Rules, tr!("Rules"), move || rules::view(card()))),
+        rule_card.map(|card| {
+            single_page_tab(PanelView::Rules, tr!("Rules"), move || rules::view(card(), restart))
+        }),
     );
 
     let mut checks = vec![Page::lazy(PanelView::Checks, tr!("Properties"), checks::load_checks)];
@@ -109,12 +112,12 @@ pub fn Panel(content: PanelContent) -> impl IntoView {
     }
     tabs.push((tr!("Checks"), checks));
 
-    let charts = Page::lazy(PanelView::Charts, tr!("Charts"), charts::load_charts).unless_predicting();
+    let charts = Page::lazy(PanelView::Charts, tr!("Charts"), charts::load_charts);
     if figures.is_empty() {
         tabs.push((tr!("Charts"), vec![charts]));
     } else {
         let pages = figures.into_iter().enumerate().map(|(index, (title, kind))| {
-            Page::new(PanelView::Figure(index), &title, move || figure::view(kind))
+            Page::new(PanelView::Figure(index), &title, move || figure::view(kind, None))
         });
         tabs.insert(0, (tr!("Figure"), pages.chain([charts]).collect()));
     }
@@ -176,6 +179,7 @@ fn render(tabs: Vec<Tab>) -> View {
                     {untrack(|| render_tab(tabs.read_value()[tab].clone()))}
                 </For>
             </div>
+            {use_context::<checks::SearchPanel>().map(checks::watch_bar)}
         </section>
     }
 }

@@ -2,11 +2,12 @@
 
 use faultline_model::{Rule, SortedMap};
 
+use super::settings::{Restart, RuleSwitches};
 use crate::session::use_run;
 use crate::ui::*;
 
-/// Renders `card`, followed by the paper's rules by section.
-pub fn view(card: View) -> View {
+/// Renders `card`, the switches if the page can `restart` its run, and the paper's rules by section.
+pub fn view(card: View, restart: Option<Restart>) -> View {
     let run = use_run();
     let slug = Memo::new(move |_| run.metadata().map(|metadata| metadata.slug));
     let paper = move || {
@@ -23,5 +24,5 @@ pub fn view(card: View) -> View {
             view! { <h2>{tr!("In the paper")}</h2><p class="panel-lead">{metadata.source}</p>{sections.collect_view()} },
         )
     };
-    view! { {card} <section class="check-part">{paper}</section> }
+    view! { {card} {restart.map(|restart| view! { <RuleSwitches restart/> })} <section class="check-part">{paper}</section> }
 }

@@ -10,7 +10,8 @@ use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, KnobInfo};
 use faultline_chunk::chunk;
-use faultline_sim::{Action, Scenario, Timeline};
+use faultline_player::knob_value;
+use faultline_sim::{Scenario, Timeline};
 pub use switches::RuleSwitches;
 
 use super::PanelContent;
@@ -60,19 +61,9 @@ pub fn use_is_locked() -> Memo<bool> {
     Memo::new(move |_| !has_faults || setup.config().refusal.is_some())
 }
 
-/// Returns the value that `scenario` gives a knob, unless it leaves the default.
-fn initial_value(scenario: &Scenario, knob: &str) -> Option<String> {
-    scenario.overrides.iter().rfind(|(name, _)| name == knob).map(|(_, value)| value.clone())
-}
-
-/// Returns the value that a knob was last tuned to before the cursor, or else its [`initial_value`].
+/// Returns the value of a knob at the cursor, unless it has its default.
 pub fn current_value(timeline: &Timeline, knob: &str) -> Option<String> {
-    let mut past = timeline.interventions().iter().rev().filter(|it| it.after < timeline.cursor());
-    let tuned = past.find_map(|intervention| match &intervention.action {
-        Action::Tune(name, value) if name == knob => Some(value.clone()),
-        _ => None,
-    });
-    tuned.or_else(|| initial_value(timeline.scenario(), knob))
+    knob_value(timeline, knob, timeline.cursor()).map(str::to_owned)
 }
 
 /// A copyable handle to the settings whose change restarts the run.

@@ -15,9 +15,10 @@ use crate::session::{
     CurrentRun, Navigator, Playback, RunEditor, SessionError, replay, use_editor, use_navigator,
     use_playback, use_run,
 };
-use crate::ui::widgets::focus_on;
+use crate::ui::widgets::{focus_on, is_focus_lost};
 use crate::ui::*;
 use crate::workbench::settings::current_value;
+use crate::workbench::{PanelView, Panes, use_panes};
 
 /// The status of the search.
 #[derive(Clone, Debug, PartialEq)]
@@ -91,8 +92,9 @@ pub struct SearchPanel {
     pub status: RwSignal<SearchStatus>,
     /// Completed searches, newest first.
     pub outcomes: RwSignal<Vec<Outcome>>,
-    /// The number of times that a counterexample has been opened, which ends the playback of the one before.
-    open_count: StoredValue<u32>,
+    /// The cursor and the last event of the counterexample that is playing.
+    pub watched: RwSignal<Option<(u32, u32)>>,
+    panes: Panes,
     task: StoredValue<Option<WorkerTask>>,
 }
 
@@ -109,7 +111,8 @@ pub fn provide() {
         prepared_starts: StoredValue::new(vec![]),
         status: RwSignal::new(SearchStatus::Idle),
         outcomes: RwSignal::new(vec![]),
-        open_count: StoredValue::new(0),
+        watched: RwSignal::new(None),
+        panes: use_panes(),
         task: StoredValue::new(None),
     });
 }
@@ -200,7 +203,7 @@ impl SearchPanel {
     /// Silently stops any search or playback of a counterexample, and forgets the results.
     pub fn reset(self) {
         self.task.set_value(None);
-        self.open_count.update_value(|count| *count += 1);
+        self.watched.set(None);
         self.status.set(SearchStatus::Idle);
         self.outcomes.set(vec![]);
     }
@@ -235,7 +238,7 @@ impl SearchPanel {
         let result = link::decode(&counterexample.run)
             .map_err(|error| SessionError(error.to_string()))
             .and_then(|run| self.editor.open_as_branch(&run, counterexample.base));
-        self.open_count.update_value(|count| *count += 1);
+        self.watched.set(None);
         match result {
             Err(SessionError(message)) => notify(Severity::Warning, message),
             Ok(is_branch) if from_start => {
@@ -243,6 +246,8 @@ impl SearchPanel {
                 let start = if is_branch { counterexample.base } else { 0 };
                 self.navigator.set_start_cursor(start.min(untrack(|| self.run.start_cursor())));
                 self.navigator.seek(start);
+                self.panes.open(PanelView::Figure(0));
+                request_animation_frame(|| _ = focus_on(".watch-bar button"));
                 self.watch(start, untrack(|| self.run.len()));
             }
             Ok(true) => announce(tr!("Opened on a new branch. The next event causes the violation.")),
@@ -252,19 +257,28 @@ impl SearchPanel {
 
     /// Steps from `cursor` to `end` at a pace that can be followed, until the user moves the cursor or acts.
     fn watch(self, cursor: u32, end: u32) {
-        let open_count = self.open_count.get_value();
+        self.watched.set(Some((cursor, end)));
         let step = move || {
-            let is_undisturbed = self.open_count.try_get_value() == Some(open_count)
-                && (self.run.cursor(), self.run.len()) == (cursor, end)
-                && !self.playback.is_playing();
-            if is_undisturbed && cursor < end && self.navigator.step() {
-                self.watch(cursor + 1, end);
+            if self.watched.try_get_untracked().flatten() != Some((cursor, end)) {
+                return;
+            }
+            let is_undisturbed =
+                (self.run.cursor(), self.run.len()) == (cursor, end) && !self.playback.is_playing();
+            match is_undisturbed && cursor < end && self.navigator.step() {
+                true => self.watch(cursor + 1, end),
+                false => self.stop_watching(),
             }
         };
         set_timeout(
             move || untrack(step),
             if end - cursor > SLOW_EVENTS { WATCH_INTERVAL / 3 } else { WATCH_INTERVAL },
         );
+    }
+
+    /// Stops playing a counterexample. Its Pause button goes away, so the panel takes the focus.
+    pub fn stop_watching(self) {
+        self.watched.set(None);
+        request_animation_frame(|| _ = is_focus_lost() && focus_on("#view-panel"));
     }
 
     /// Returns the sentence of a property, or a phrase for all of them.

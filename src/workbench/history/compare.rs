@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
-use faultline_model::{Scope, format, sort_by_key};
+use faultline_model::{Cell, FigureKind, Scope, format, sort_by_key};
 use faultline_scene::Names;
 use faultline_sim::{BranchView, Comparison, NodeView, Timeline, VerdictView};
 
 use super::branch_diagrams::{BranchPair, render_diagrams};
 use crate::session::{use_playback, use_run, use_selection};
 use crate::ui::*;
+use crate::workbench::figure;
 use crate::workbench::spacetime::DiagramModel;
 use crate::workbench::transport::fork_origin;
 
@@ -30,9 +31,9 @@ struct Row {
     violated: [bool; 2],
 }
 
-/// The branch comparison panel.
+/// The branch comparison, which draws the end of each branch as a `figure` if the protocol has one.
 #[component]
-pub fn Compare() -> impl IntoView {
+pub fn Compare(figure: Option<FigureKind>) -> impl IntoView {
     let (run, selection) = (use_run(), use_selection());
     let playback = use_playback();
     let refreshed = Memo::new(move |last: Option<&(u64, f64)>| {
@@ -61,6 +62,17 @@ pub fn Compare() -> impl IntoView {
         };
         untrack(|| run.with_timeline(build))
     };
+    let end_figure = move |(side, letter): (usize, &'static str)| {
+        let world = Signal::derive(move || {
+            refreshed.get();
+            let (a, b) = pair.get()?;
+            untrack(|| run.with_timeline(|timeline| timeline.world_on([a, b][side], u32::MAX)))
+        });
+        let picture = figure::view(figure?, Some(world));
+        Some(
+            view! { <figure><figcaption>{tr!("Branch {letter}", letter = letter)}</figcaption>{picture}</figure> },
+        )
+    };
     move || match pair.get() {
         None => view! {
             <p class="empty-state">
@@ -74,6 +86,7 @@ pub fn Compare() -> impl IntoView {
                     {branch_menu(branches, pair, "B", 1)}
                     <p class="history-status" role="status">{move || results.get().map(|results| results.comparison.summary)}</p>
                 </div>
+                <div class="compare-figures">{[(0, "A"), (1, "B")].into_iter().map(end_figure).collect_view()}</div>
                 {move || results.get().map(table)}
                 {move || diagrams().map(render_diagrams)}
             </div>
@@ -182,7 +195,11 @@ fn describe_verdict(verdict: &VerdictView) -> String {
 fn summarize_node(node: &NodeView) -> String {
     let epoch =
         node.epoch.map(|epoch| format!(", {} {epoch}", translate(node.epoch_name))).unwrap_or_default();
-    let cells = node.cells.iter().map(|cell| format!(", {} {}", cell.label, cell.text)).collect::<String>();
+    let describe = |Cell { label, text, .. }: &Cell| match text.contains(&**label) {
+        true => format!(", {text}"),
+        false => format!(", {label}: {text}"),
+    };
+    let cells: String = node.cells.iter().map(describe).collect();
     let down = node.status == faultline_sim::Status::Down;
     let role = if down { tr!("crashed") } else { translate(&node.role) };
     format!("{role}{epoch}{cells}")

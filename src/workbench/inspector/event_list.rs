@@ -7,7 +7,7 @@ use leptos::html::Div;
 
 use super::scroll::{scroll_to_reveal, visible_rows};
 use super::why::Why;
-use crate::session::{CurrentRun, Playback, Target, use_playback, use_run, use_selection, use_stage_setup};
+use crate::session::{CurrentRun, Playback, Target, use_playback, use_run, use_selection};
 use crate::ui::widgets::{focus_on, preserve_focus};
 use crate::ui::*;
 use crate::workbench::event_chain::select;
@@ -36,10 +36,7 @@ fn EventList() -> impl IntoView {
     let container = NodeRef::<Div>::new();
     let ElementSize { height, .. } = use_element_size(container);
     let top = RwSignal::new(0.0);
-    let setup = use_stage_setup();
-    // Later events would give away the answer to an open question.
-    let last = move || if setup.config().refusal.is_some() { run.cursor() } else { run.len() };
-    let count = Memo::new(move |_| (last() - run.start()) as usize);
+    let count = Memo::new(move |_| (run.len() - run.start()) as usize);
     let rows = Memo::new(move |_| visible_rows(count.get(), ROW_PX, top.get(), height.get()));
     // Keep the event at the cursor in view.
     effect(move |_| {

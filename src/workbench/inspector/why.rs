@@ -7,7 +7,7 @@ use faultline_sim::{CauseKind, Narration, TextRun, Timeline, cause_chain, effect
 
 use super::message;
 use super::state::value;
-use crate::session::{use_playback, use_run, use_selection, use_stage_setup};
+use crate::session::{use_playback, use_run, use_selection};
 use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
 use crate::workbench::event_chain::{self, ChainItem};
@@ -97,12 +97,9 @@ fn changes(timeline: &Timeline, names: &Names, event: u32, node: NodeId) -> Vec<
 
 fn render(event: u32, details: EventDetails) -> View {
     let (playback, selection) = (use_playback(), use_selection());
-    let EventDetails { time, narration, node, causes, changes, mut effects } = details;
+    let EventDetails { time, narration, node, causes, changes, effects } = details;
     let Narration { headline, reason, source, .. } = narration;
     let (run, panes) = (use_run(), use_panes());
-    if use_stage_setup().config().refusal.is_some() {
-        effects.retain(|effect| effect.event <= run.cursor());
-    }
     let describe =
         |timeline: &Timeline| message::describe(timeline, &run.names(), timeline.event(event)?.msg_id?);
     let message = untrack(|| run.with_timeline(describe)).flatten();

@@ -3,9 +3,10 @@
 use faultline_catalog as catalog;
 use faultline_course::Verb;
 use faultline_model::{Environment, Params, sort_by_key};
+use faultline_player::knob_value;
 use faultline_sim::{Action, Timeline};
 
-use super::{current_value, initial_value};
+use super::current_value;
 use crate::session::{use_editor, use_run, use_stage_setup};
 use crate::ui::*;
 
@@ -25,7 +26,7 @@ pub fn Sliders() -> impl IntoView {
 pub fn carried_over(timeline: &Timeline, changed: &str) -> Vec<Action> {
     let tune = |knob: &str| {
         let value = current_value(timeline, knob);
-        let is_tuned = knob != changed && value != initial_value(timeline.scenario(), knob);
+        let is_tuned = knob != changed && value.as_deref() != knob_value(timeline, knob, 0);
         value.filter(|_| is_tuned).map(|value| Action::Tune(knob.to_owned(), value))
     };
     ["loss", "latency"].into_iter().filter_map(tune).collect()
@@ -41,7 +42,8 @@ fn slider(label: &'static str, knob: &'static str, verb: Verb, presets: Vec<Stri
     });
     let or_default =
         move |value: Option<Option<String>>| value.flatten().or_else(|| default.get()).unwrap_or_default();
-    let initial = Memo::new(move |_| or_default(run.with_timeline(|it| initial_value(it.scenario(), knob))));
+    let initial =
+        Memo::new(move |_| or_default(run.with_timeline(|it| knob_value(it, knob, 0).map(str::to_owned))));
     let current = Memo::new(move |_| or_default(run.with_timeline(|it| current_value(it, knob))));
     let stops = Memo::new(move |_| stops(knob, presets.clone(), [initial.get(), current.get()]));
     // The value under the thumb, which takes effect when the thumb is released.

@@ -63,10 +63,6 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
     if diagram.kind == RunKind::Recording {
         scroll_to_current_lane(diagram);
     }
-    let future_clip = move || match diagram.kind == RunKind::Sandbox && diagram.hides_future.get() {
-        true => format!("inset(0 calc(100% - {:.0}px) 0 0)", diagram.now_x() + VIOLATION_RING_PX),
-        false => "none".to_owned(),
-    };
     let headers = HeaderState {
         names: diagram.names,
         layout: diagram.lanes,
@@ -113,7 +109,7 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
                     />
                 </svg>
                 <LaneHeaders headers/>
-                <div class="spacetime-window" style:left=move || format!("{}px", gutter.get()) style:clip-path=future_clip>
+                <div class="spacetime-window" style:left=move || format!("{}px", gutter.get())>
                     <ScrollingLayers diagram height clip/>
                     <svg class="layer still" width="100%" height=height>
                         <NowLine diagram/>
@@ -408,7 +404,7 @@ fn NowLine(diagram: DiagramState) -> impl IntoView {
     let x = move || diagram.now_x();
     let text = move || {
         if diagram.axis.get() == Axis::Sequence {
-            return tr!("now {time}", time = format_seconds(diagram.run.view().time, 10_000));
+            return tr!("now {time}", time = format_seconds(Time(diagram.playback.time_us() as u64), 10_000));
         }
         let resolution = match diagram.viewport.scale() {
             scale if scale >= 40.0 => 1_000,

@@ -192,14 +192,16 @@ pub fn message_notes(
 }
 
 /// Returns the labels of a sequence: each new role, and then the messages, newest first, where space allows.
-/// The arrows of a broadcast share a label, as do the replies to it that say the same.
+/// The arrows of a broadcast share a label, as do the replies that say the same, unless it is short and there is room.
 pub fn sequence_notes(
     model: &DiagramModel,
     frame: &Frame,
     (from, to): (Time, Time),
     pending: &[Arrow],
 ) -> Vec<Note> {
+    const POSITIONS: [f64; 5] = [0.5, 0.7, 0.3, 0.85, 0.15];
     const MAX_CHARS: usize = 18;
+    const MAX_REPEATED_CHARS: usize = 6;
     let (trace, sequence) = (&model.trace, model.sequence.borrow());
     if trace.count_in(from, to) > 4 * MAX_NOTES {
         return vec![];
@@ -213,6 +215,7 @@ pub fn sequence_notes(
     }
     let arrows: Vec<&Arrow> = trace.arrows_in(from, to).chain(pending).take(4 * MAX_NOTES).collect();
     let mut labeled: Vec<(&Arrow, &str)> = vec![];
+    let mut repeats = vec![];
     for arrow in arrows.into_iter().rev() {
         let kind = trace.kinds().get(usize::from(arrow.kind)).copied();
         let Some(label) = sequence.label(arrow.msg).filter(|label| !label.is_empty()).or(kind) else {
@@ -221,15 +224,19 @@ pub fn sequence_notes(
         let is_sibling =
             |other: &Arrow| (other.from == arrow.from || other.to == arrow.to) && other.sent < arrow.ended;
         if labeled.iter().any(|(other, text)| *text == label && is_sibling(other)) {
+            repeats.extend((label.chars().count() <= MAX_REPEATED_CHARS).then_some((arrow, label)));
             continue;
         }
         let text = match label.char_indices().nth(MAX_CHARS) {
             Some((end, _)) => format!("{}…", label[..end].trim_end()),
             None => label.to_owned(),
         };
-        if layout.place("note sequence", text, &points_along(frame, arrow, [0.5, 0.7, 0.3, 0.85, 0.15])) {
+        if layout.place("note sequence", text, &points_along(frame, arrow, POSITIONS)) {
             labeled.push((arrow, label));
         }
+    }
+    for (arrow, label) in repeats {
+        layout.place("note sequence", label.to_owned(), &points_along(frame, arrow, POSITIONS));
     }
     layout.into_notes()
 }

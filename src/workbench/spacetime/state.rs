@@ -15,8 +15,7 @@ use super::lanes::LaneLayout;
 use super::model::{DiagramModel, ModelOptions};
 use super::viewport::Viewport;
 use crate::session::{
-    CurrentRun, Playback, Selection, Target, use_playback, use_run, use_selection, use_stage_setup,
-    use_view_mode,
+    CurrentRun, Playback, Selection, Target, ViewMode, use_playback, use_run, use_selection, use_view_mode,
 };
 use crate::ui::*;
 
@@ -46,8 +45,7 @@ pub struct DiagramState {
     pub run: CurrentRun,
     pub playback: Playback,
     pub selection: Selection,
-    /// Whether the events after the cursor are hidden, as they are in a lesson and while its question is open.
-    pub hides_future: Memo<bool>,
+    mode: ViewMode,
     /// The selected horizontal axis.
     pub axis: RwSignal<Axis>,
     pub kind: RunKind,
@@ -96,7 +94,7 @@ pub struct DiagramState {
 impl DiagramState {
     /// Creates the state for the session in the current context.
     pub fn new(kind: RunKind) -> DiagramState {
-        let (run, playback, mode, setup) = (use_run(), use_playback(), use_view_mode(), use_stage_setup());
+        let (run, playback, mode) = (use_run(), use_playback(), use_view_mode());
         let is_large = untrack(|| run.snapshot().is_heavy() || run.len() - run.start() > MAX_SEQUENCE_EVENTS);
         // In lessons, the order of events matters more than their timing.
         let axis = match kind {
@@ -146,7 +144,7 @@ impl DiagramState {
             run,
             playback,
             selection: use_selection(),
-            hides_future: Memo::new(move |_| !mode.shows_details() || setup.config().refusal.is_some()),
+            mode,
             axis,
             kind,
             model,
@@ -172,9 +170,9 @@ impl DiagramState {
         }
     }
 
-    /// Returns the number of the last event that may be shown.
+    /// Returns the number of the last event that may be shown. A lesson doesn't reveal those after the cursor.
     pub fn last_revealed(self) -> u32 {
-        if self.hides_future.get() { self.run.cursor() } else { u32::MAX }
+        if self.mode.shows_details() { u32::MAX } else { self.run.cursor() }
     }
 
     /// Returns the y coordinate of the bottom lane.
@@ -225,9 +223,7 @@ impl DiagramState {
     /// Returns the event at a point, relative to the left end of the lanes.
     pub fn event_under(self, x: f64, y: f64) -> Option<u32> {
         let (frame, shift) = untrack(|| (self.frame.get(), self.shift()));
-        self.model
-            .with_untracked(|model| event_at(&model.trace, &frame, (x - shift, y)))
-            .filter(|event| *event <= untrack(|| self.last_revealed()))
+        self.model.with_untracked(|model| event_at(&model.trace, &frame, (x - shift, y)))
     }
 
     /// Sets the hovered event. If its message is in flight, also highlights the message on the stage.
