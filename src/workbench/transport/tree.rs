@@ -57,7 +57,7 @@ pub fn BranchList() -> impl IntoView {
             is_open.set(false);
             selection.compare(None);
             panes.open(PanelView::Compare);
-            request_animation_frame(|| _ = focus_on(".inspector [aria-selected=true]"));
+            request_animation_frame(|| _ = focus_on(".inspector-views [aria-selected=true]"));
         };
         (has_panel && count.get() > 1)
             .then(|| view! { <button class="btn compare-branches" on:click=open>{tr!("Compare")}</button> })
