@@ -79,7 +79,7 @@ test('the caption tells of an overwritten entry', async ({ page, player }) => {
   await player.ready();
   await player.perform('partition S1 C1 | S2 S3 S4 S5\ninvoke C1 write list=eggs\nrun 1s\npartition S1 | C1 S2 S3 S4 S5');
   const leader = (await player.view()).nodes.findLast((node) => node.role === 'leader')!.id;
-  await player.perform(`invoke ${leader} write list=tea\nrun 300ms\nheal\nrun 300ms`);
+  await player.perform(`invoke ${leader} write list=tea\nrun 300ms\nheal all\nrun 300ms`);
   await expect(player.caption).toContainText('S1: “I erase my log');
 });
 
@@ -87,8 +87,9 @@ test('a passing violation stays in the caption and on the timeline', async ({ pa
   await page.goto('sandbox/lease-lock/?at=0');
   await player.ready();
   await player.act({ drift: 'Lock', ppm: 1_000_000 });
-  await player.stepUntil((view) => view.verdicts.some((verdict) => !verdict.holds));
-  await player.stepUntil((view) => view.verdicts.every((verdict) => verdict.holds));
+  for (const hasTwoHolders of [true, false]) {
+    await player.stepUntil((view) => view.verdicts.some(({ why }) => why.includes('multiple clients')) === hasTwoHolders);
+  }
   await expect(player.caption).toContainText('Violated at');
   await expect(page.locator('.rail .violated-at')).toHaveCount(1);
 });
