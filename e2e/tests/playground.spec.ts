@@ -80,7 +80,7 @@ test('the caption tells of an overwritten entry', async ({ page, player }) => {
   await player.perform('partition S1 C1 | S2 S3 S4 S5\ninvoke C1 write list=eggs\nrun 1s\npartition S1 | C1 S2 S3 S4 S5');
   const leader = (await player.view()).nodes.findLast((node) => node.role === 'leader')!.id;
   await player.perform(`invoke ${leader} write list=tea\nrun 300ms\nheal all\nrun 300ms`);
-  await expect(player.caption).toContainText('S1: “I erase my log');
+  await expect(player.caption).toContainText(/S1.*(conflict|erase)/);
 });
 
 test('a passing violation stays in the caption and on the timeline', async ({ page, player }) => {

@@ -3,6 +3,8 @@
 //! Most events are routine, such as heartbeats. The ones that tell the story are the learner's last move, a change of
 //! role since then, and the decisions that machines give a reason for.
 
+use std::cmp::Reverse;
+
 use faultline_course::moves::last_move;
 use faultline_i18n::{tr, translate};
 use faultline_model::NodeId;
@@ -65,7 +67,10 @@ fn role_change(timeline: &Timeline, names: &Names, since: u32) -> Option<(u32, S
         if changed.iter().all(|node| is_as_now(&nodes, node)) { number = middle } else { unchanged = middle }
     }
     let (event, world) = (timeline.event(number)?, timeline.world());
-    let rule = world.metadata().rule(event.rules.last()?)?;
+    // A handler may cite everyday rules after the one that matters. Among equals, the last describes the event.
+    let earlier = || (number.saturating_sub(RECENT_EVENTS) + 1..number).filter_map(|it| timeline.event(it));
+    let uses = |rule: &_| earlier().flat_map(|it| it.rules.iter()).filter(|it| it == rule).count();
+    let rule = world.metadata().rule(event.rules.iter().max_by_key(|rule| Reverse(uses(rule)))?)?;
     let node = names.of(world.cast().name(event.node));
     let change = format!("{node} {}.", translate(rule.sentence));
     let is_first = timed_out_first(timeline, since, number) == Some(true);
