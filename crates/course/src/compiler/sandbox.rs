@@ -59,6 +59,9 @@ impl BlockContext<'_> {
     ) -> CompileResult<Sandbox> {
         let mut form = self.parse::<Option<SandboxFile>>()?.unwrap_or_default().sandbox;
         let mut default = self.default_situation(playground, &mut form);
+        if let Some(text) = &form.per_second {
+            default.steps[0].per_second = Some(self.duration(text)?);
+        }
         if let Some(ids) = &form.rules {
             default.card = self.chosen_rules(&default.protocol, ids)?;
         }

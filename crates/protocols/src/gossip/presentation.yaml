@@ -53,6 +53,9 @@ sandbox:
     - { id: update, by: S1, label: Update, run: write k1=$, values: [news, sale, party, storm] }
   words: { roles: { infective: "" }, messages: { push: "{value}", news: "" } }
   dots: false
+  before: |
+    workload closed 1 think 10s clients S1 write=news,sale,party,storm 100%
+    run until S1.store.k1.value = sale
   situations:
     - title: A server is cut off
       about: S5 has missed several updates. Heal the network, and it catches up.

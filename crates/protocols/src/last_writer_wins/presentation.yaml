@@ -48,10 +48,12 @@ sandbox:
   title: Clocks that agree
   about: Ana and Bo pick a color, and the later timestamp wins. Set one clock ahead, and let them both pick again.
   words: { messages: { write: "{value}", answer: "{value}" } }
-  sizes: [2, 3, 4]
+  sizes: [2, 3]
   resized:
-    - { nodes: 3, set: { name-C: Lima }, cast: { C3: { hidden: true } } }
-    - { nodes: 4, set: { name-D: Quito }, cast: { C4: { hidden: true } } }
+    - nodes: 3
+      set: { name-C: Lima }
+      layout: { map: { wide: ["C1 . Lima . C2", ". Oslo . Rome ."], tall: ["C1 Lima C2", "Oslo Rome"] } }
+      cast: { C3: { hidden: true } }
   situations:
     - title: A write from the future
       about: Oslo’s clock is 15 seconds ahead, and Ana has just written. Pick blue for Bo.

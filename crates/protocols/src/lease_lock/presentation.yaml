@@ -62,7 +62,8 @@ sandbox:
   figures: { Lease: locks }
   title: Taking turns
   about: Two workers take turns under a five-second lease. Speed up the lock’s clock, or pause the holder.
-  set: { retry: 1200ms }
+  set: { retry: 700ms, latency: constant 300ms }
+  per-second: 700ms
   before: |
     invoke A lock
     run 1100ms

@@ -64,7 +64,9 @@ sandbox:
   about: Ana and Bo both want @sky. Claim it for one, and then for the other. A choice is final, so reset to play again.
   set: { thrifty: off }
   resized:
-    - { nodes: 6, cast: { acceptor: { name: "A{n}" } } }
+    - { nodes: 5, cast: { acceptor: { name: "A{n}" } }, layout: { map: { wide: [". P1 P2 .", A1 A2 A3 A4 A5], tall: [P1 P2, A1 A2 A3 A4 A5] } } }
+    - { nodes: 6, layout: { map: { wide: [". P1 P2 .", A1 A2 A3 A4 A5 A6], tall: [P1 A1 P2, P1 A2 P2, A3 A4 A5 A6] } } }
+    - { nodes: 7, layout: { map: { wide: [". P1 P2 .", A1 A2 A3 A4 A5 A6 A7], tall: [P1 A1 P2, P1 A2 P2, A3 A4 A5 A6 A7] } } }
   situations:
     - title: Dueling proposers
       about: Each new ballot cancels the one before it. Keep retrying in time, and nothing is ever chosen.

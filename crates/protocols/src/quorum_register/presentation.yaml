@@ -37,6 +37,9 @@ sandbox:
   clocks: Versions are counters, not times. Clocks only decide when a client retries.
   about: Ana’s writes wait for W replicas, and Bo’s reads wait for R. Crash some replicas, and have Bo read.
   sizes: [3, 4, 5]
+  resized:
+    - { nodes: 4, set: { name-S4: D }, layout: { map: { wide: [". Ana Bo .", A B C D], tall: [Ana Bo, A B C D] } } }
+    - { nodes: 5, set: { name-S5: E }, layout: { map: { wide: [". Ana Bo .", A B C D E], tall: [Ana E Bo, A B C D] } } }
   situations:
     - { title: One crash blocks writes, dare: one-crash }
     - { title: Quorums that don’t overlap, dare: old-code }

@@ -139,6 +139,7 @@ sandbox:
   set: { pipelining: on, give-up: on, client-timeout: 1s, heartbeat: 120ms }
   words:
     messages: { ask: "{value}", append: "{value}", store: OK, refuse: "No", not leader: Not leader }
+    reasons: [up-to-date, repair-conflict]
   before: |
     fire S1 election
     run 50ms
@@ -147,6 +148,7 @@ sandbox:
   requests:
     - { id: add-item, by: C1, label: Add item, run: write list=$, values: [milk, eggs, tea, jam, rice, bread, figs, salt, oats, kale, tuna] }
   rules: [heartbeat, back, append, commit, count, store, vote, anyone, check, run, delay, win, retry, per-term, save, own, reset]
+  per-second: 25ms
   situations:
     - title: A split vote
       about: The leader has crashed, and S2 and S5 have two votes each. Random timeouts will break the tie.

@@ -59,7 +59,7 @@ pub(super) fn all() -> Vec<Property<TwoPhaseCommit>> {
         .checker(Checker::Conservation),
         Property::always(
             "non-blocking",
-            "Running participants can finish a transaction even without a majority of coordinators",
+            "Running participants can finish a transaction even while no coordinator can decide",
             "Bernstein et al. 1987, ch. 7 (two-phase commit doesn't have this property)",
             non_blocking,
         )

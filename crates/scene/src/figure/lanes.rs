@@ -338,6 +338,9 @@ impl Style {
         let fits = |(text, font): &&(&String, Font)| !text.is_empty() && font.width(text) <= room.width;
         if let Some((text, font)) = candidates.as_flattened().iter().find(fits) {
             let class = if card.struck_out { "tinted struck" } else { "tinted" };
+            // Concurrent bars of one lane cover each other, and only the top one's text can be read.
+            let middle = Rect::around(room.center(), font.width(text), 1.0);
+            pen.marks.retain(|mark| mark.text().is_none_or(|(_, _, earlier)| !earlier.overlaps(middle)));
             *pen.text(class, room, Align::Center, *font, text) = Some(tint(card));
         }
     }

@@ -335,6 +335,10 @@ impl<'a> Grid<'a> {
             } else {
                 title.rsplit(' ').next().unwrap_or_default()
             };
+            let is_cramped = self.scene.has_tools && !(has_names || leads || is_shared);
+            let is_word = text.contains(char::is_alphabetic);
+            let short = (is_cramped && is_word).then(|| font.elide(text, self.pitch)).flatten();
+            let text = short.as_deref().unwrap_or(text);
             let bounds =
                 Rect::around(point(self.x(number), strip.center().y), font.width(text), strip.height)
                     .kept_inside(strip);

@@ -15,6 +15,8 @@ use crate::{Face, Font, Item, Key, Node, Scene};
 const MAX_NAMED: usize = 12;
 /// The extra distance between the root and the first ellipse, in hops, which makes room for the root's drawing.
 const ROOT_CLEARANCE: f64 = 0.7;
+/// The angle by which each ellipse after the second is turned in a small network, in turns.
+const OUTER_TWIST: f64 = 0.125;
 /// The widest that the ellipses get, relative to their height.
 const MAX_ASPECT: f64 = 1.55;
 
@@ -98,8 +100,13 @@ impl FigureNeeds {
                 Shape::Polyline((0..=72).map(|it| locate(scale, f64::from(it) / 72.0)).collect()),
             );
         }
-        let points: Vec<Point> =
-            positions.iter().map(|&(hops, turns)| locate(scales[usize::from(hops)], turns)).collect();
+        // The outer ellipses are too close for a full drawing to stand right behind its parent's.
+        let twist = if is_named && scene.has_tools { OUTER_TWIST } else { 0.0 };
+        let stagger = |hops: u16| twist * f64::from(hops.saturating_sub(2));
+        let points: Vec<Point> = positions
+            .iter()
+            .map(|&(hops, turns)| locate(scales[usize::from(hops)], turns - stagger(hops)))
+            .collect();
         draw_links(&mut pen, network, &points);
         let label = tr!(
             "A network of {nodes} nodes and {links} links",

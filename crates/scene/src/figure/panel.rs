@@ -23,6 +23,7 @@ const ROW_HEIGHTS: [f64; 2] = [44.0, 68.0];
 const PLOT_STRETCH: f64 = 1.4;
 /// The height of a figure that a laptop's panel shows without scrolling.
 const VISIBLE_HEIGHT: f64 = 342.0;
+const MAX_RESOURCES_ABREAST: usize = 4;
 const CROWN_HEIGHT: f64 = 8.0;
 
 /// Returns `true` if a figure makes sense apart from the stage. The others are the network, or are drawn on it.
@@ -51,7 +52,7 @@ pub fn panel_figure(
     // Resources that have no arrows between them are larger in a column.
     if let Figure::Locks(locks) = figure
         && locks.parent.is_empty()
-        && Canvas::new(width, 0.0).is_phone()
+        && (Canvas::new(width, 0.0).is_phone() || locks.resources.len() > MAX_RESOURCES_ABREAST)
     {
         needs.rows = locks.resources.len();
     }

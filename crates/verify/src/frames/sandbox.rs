@@ -7,7 +7,7 @@ use faultline_course::moves::OpenMove;
 use faultline_course::runs::PrepareError;
 use faultline_course::sandbox::Sandbox;
 use faultline_player::rehearsal::Driver;
-use faultline_player::sandbox::{adapt, default_scenario};
+use faultline_player::sandbox::adapt;
 use faultline_player::tools::{ClockUse, Response, Tool, Toolbox};
 use faultline_player::{Command, Touch};
 use faultline_scene::{
@@ -63,13 +63,11 @@ pub fn situations(sandbox: &Sandbox) -> Vec<(String, Scenario)> {
         .collect()
 }
 
-/// Returns the default situation at each of its other sizes, and then the protocol's default run, each with a title.
-pub fn variations(sandbox: &Sandbox) -> Vec<(String, Scenario)> {
+/// Returns the default situation at each of its other sizes, with a title.
+pub fn other_sizes(sandbox: &Sandbox) -> Vec<(String, Scenario)> {
     let default = sandbox.scenario(0);
     let sizes = sandbox.sizes.iter().filter(|&&size| size != default.nodes);
-    let plain = faultline_catalog::describe(&sandbox.protocol)
-        .map(|info| ("default knobs".to_owned(), default_scenario(&info)));
-    sizes.map(|&size| (format!("{size} nodes"), sandbox.resize(&default, size))).chain(plain).collect()
+    sizes.map(|&size| (format!("{size} nodes"), sandbox.resize(&default, size))).collect()
 }
 
 /// Plays `scenario` with every tool, and draws it in each of `rooms`.

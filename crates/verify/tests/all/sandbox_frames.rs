@@ -7,7 +7,7 @@ use faultline_course::sandbox::Sandbox;
 use faultline_course::{Casting, Lesson, content};
 use faultline_model::{FigureKind, NodeId};
 use faultline_player::rehearsal::Driver;
-use faultline_player::sandbox::of_step;
+use faultline_player::sandbox::{default_scenario, of_step};
 use faultline_scene::{Frame, Gesture, Item, Key, check, panel_figure};
 use faultline_sim::Scenario;
 use faultline_verify::frames::{self, sandbox};
@@ -36,10 +36,21 @@ fn every_sandbox_fits_a_laptop_and_a_phone() {
 
 #[test]
 #[ignore = "slow"]
-fn full_frames_fit_every_sandbox_in_an_embed_and_with_other_settings() {
+fn full_frames_fit_every_sandbox_in_an_embed_and_at_every_size() {
     let [.., embed] = sandbox::ROOMS;
     assert_sandboxes_fit(sandbox::situations, &[embed]);
-    assert_sandboxes_fit(sandbox::variations, &sandbox::ROOMS);
+    assert_sandboxes_fit(sandbox::other_sizes, &sandbox::ROOMS);
+}
+
+#[test]
+#[ignore = "slow"]
+fn full_frames_fit_every_sandbox_with_default_knobs_on_a_laptop() {
+    let [laptop, ..] = sandbox::ROOMS;
+    let default_run = |sandbox: &Sandbox| {
+        let info = faultline_catalog::describe(&sandbox.protocol).unwrap();
+        vec![("default knobs".to_owned(), default_scenario(&info))]
+    };
+    assert_sandboxes_fit(default_run, &[laptop]);
 }
 
 #[test]

@@ -42,6 +42,7 @@ pub(in crate::compiler) struct SandboxForm {
     pub colors: SpannedMap<HueName>,
     pub words: LabelsForm,
     pub before: Option<SpannedText>,
+    pub per_second: Option<String>,
     pub dots: Option<bool>,
     pub requests: Option<Vec<RequestForm>>,
     pub controls: Option<Vec<ControlForm>>,

@@ -1,7 +1,9 @@
 //! The demonstrations that a lecturer expects of the featured sandboxes.
 
+use faultline_catalog::claims::Hazard;
 use faultline_course::Lesson;
 use faultline_course::runs::run_script;
+use faultline_course::sandbox::{Assumption, Breach, Sandbox};
 use faultline_model::{Figure, FigureKind, NodeId, Tone};
 use faultline_player::sandbox::{adapt, broken_assumptions};
 use faultline_sim::{Action, Scenario, Timeline, system_verdict};
@@ -179,11 +181,11 @@ fn only_the_faults_that_a_protocol_excludes_break_an_assumption() {
     demo.run("crash A1; restart A1; skew A2 +5s; partition A1 | A2 A3; pause A3");
     assert_eq!(demo.broken(), "");
     demo.run("crash A1; restart A1 with empty disk");
-    assert_eq!(demo.broken(), "Broken assumption: A1 keeps what it has saved to disk.");
+    assert_eq!(demo.broken(), "This run breaks the assumption that A1 keeps what it has saved to disk.");
 
     let mut demo = Demo::new("snapshot");
     demo.run("tune loss to 20%");
-    assert_eq!(demo.broken(), "Broken assumption: no message is lost.");
+    assert_eq!(demo.broken(), "This run breaks the assumption that no message is lost.");
 }
 
 #[test]
@@ -200,9 +202,15 @@ fn a_slower_network_is_a_delay_but_a_return_to_normal_is_not() {
 
 #[test]
 fn a_majority_that_is_back_up_breaks_no_assumption() {
-    let mut demo = Demo::new("ben-or");
-    demo.run("crash S1; crash S2");
-    assert!(demo.broken().contains("a majority"));
-    demo.run("restart S1");
-    assert!(!demo.broken().contains("a majority"));
+    let majority = Assumption {
+        breach: Breach::Fault(Hazard::MajorityDown),
+        text: "down".to_owned(),
+        guarantee: String::new(),
+    };
+    let sandbox = Sandbox { assumptions: vec![majority], ..load("paxos").clone() };
+    let mut demo = Demo::new("paxos");
+    demo.run("crash A1; crash A2");
+    assert_eq!(broken_assumptions(&sandbox, &demo.timeline), ["down"]);
+    demo.run("restart A1");
+    assert!(broken_assumptions(&sandbox, &demo.timeline).is_empty());
 }
