@@ -19,3 +19,4 @@ pub mod transport;
 
 pub use self::panel::{LogPanel, Panel, PanelContent};
 pub use self::panes::{PanelView, Panes, use_panes};
+pub use self::settings::keeping_network;

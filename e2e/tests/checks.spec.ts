@@ -38,10 +38,12 @@ for (const [protocol, name] of [['raft', 'Persist vote'], ['raft', 'Commit curre
     await settings.getByRole('switch', { name }).uncheck();
     await settings.getByRole('button', { name: 'Find a failure' }).click();
     await results(page).getByRole('button', { name: 'Watch it' }).click({ timeout: 30_000 });
-    await expect(player.inspector.getByRole('button', { name: 'Pause' })).toBeFocused();
+    const transport = page.getByRole('group', { name: 'Transport' });
+    await expect(transport.getByRole('button', { name: 'Pause' })).toBeFocused();
     const violation = page.locator('.tab-badge');
     await expect(violation).toHaveCount(0);
     await expect(violation).toBeVisible({ timeout: 40_000 });
+    await expect(transport.getByRole('button', { name: 'Play' })).toBeVisible();
     await page.getByRole('button', { name: 'Share', exact: true }).click();
     const link = await page.getByLabel('Link to this run').inputValue();
     await page.goto('about:blank');

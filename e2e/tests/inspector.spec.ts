@@ -112,7 +112,7 @@ test('the running simulation never overwrites what is being typed', { tag: '@cor
   expect((await player.view()).nodes.filter((node) => !node.client)).toHaveLength(7);
 });
 
-test('packet loss acts on the live run, follows the cursor, and survives turning off a rule', async ({ player }) => {
+test('packet loss acts on the live run, follows the cursor, and survives a change of rule, size or seed', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=40');
   const loss = (await player.inspect('Settings')).getByRole('slider', { name: 'Packet loss' });
   await loss.press('End');
@@ -126,6 +126,15 @@ test('packet loss acts on the live run, follows the cursor, and survives turning
   await player.inspector.getByRole('switch', { name: 'Persist vote' }).uncheck();
   expect((await player.view()).event).toBe(1);
   await expect(loss).toHaveAttribute('aria-valuetext', '100%');
+  await page.locator('.sandbox-size button').first().click();
+  await expect(loss).toHaveAttribute('aria-valuetext', '100%');
+  await player.inspector.getByText('Cluster size and seed').click();
+  const seed = player.inspector.getByLabel('Seed', { exact: true });
+  await seed.fill('99');
+  await seed.press('Enter');
+  await expect(loss).toHaveAttribute('aria-valuetext', '100%');
+  await player.inspector.getByRole('button', { name: 'Restore defaults' }).click();
+  await expect(loss).toHaveAttribute('aria-valuetext', '0%');
 });
 
 test('the URL can lock the settings and hide the model checker', async ({ player }) => {

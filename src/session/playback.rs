@@ -32,6 +32,8 @@ pub struct PlaybackState {
     is_playing: RwSignal<bool>,
     speed: RwSignal<Speed>,
     is_slowed: StoredValue<bool>,
+    /// The revision of the events that [`Playback::walk_through`] was called for.
+    walked_revision: StoredValue<Option<u64>>,
     reduces_motion: Signal<bool>,
     time_skip_label: RwSignal<Option<String>>,
 }
@@ -50,6 +52,7 @@ impl Playback {
             is_playing: RwSignal::new(false),
             speed: RwSignal::new(Speed::default()),
             is_slowed: StoredValue::new(false),
+            walked_revision: StoredValue::new(None),
             reduces_motion: use_media_query("(prefers-reduced-motion: reduce)"),
             time_skip_label: RwSignal::new(None),
         })
@@ -65,6 +68,7 @@ impl Playback {
 
     pub fn set_speed(self, speed: Speed) {
         self.speed.set(speed);
+        self.walked_revision.set_value(None);
     }
 
     /// Slows playback at any speed, so that the learner can aim at a message.
@@ -92,6 +96,18 @@ impl Playback {
         if untrack(|| self.run.is_loaded()) && !self.publisher.refuses_new_events() {
             self.set_playing(true);
         }
+    }
+
+    /// Plays the rest of the branch one event at a time, and pauses at its end. This suits a counterexample, which takes
+    /// no virtual time. Play keeps that pace until the events or the speed change.
+    pub fn walk_through(self) {
+        self.walked_revision.set_value(Some(untrack(|| self.run.events_revision())));
+        self.set_playing(untrack(|| self.is_walking()));
+    }
+
+    fn is_walking(self) -> bool {
+        self.walked_revision.get_value() == Some(self.run.events_revision())
+            && self.run.cursor() < self.run.len()
     }
 
     /// Pauses playback, brings every pane up to date and announces the event at the cursor.

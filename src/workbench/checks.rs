@@ -19,7 +19,6 @@ use std::rc::Rc;
 pub use budget::{BUDGETS, Budgets};
 pub use evidence::{Evidence, Violation, use_evidence};
 use faultline_chunk::chunk;
-pub use outcomes::watch_bar;
 pub use search_panel::{SearchPanel, provide};
 
 use super::settings::{Restart, RuleSwitches};

@@ -179,7 +179,6 @@ fn render(tabs: Vec<Tab>) -> View {
                     {untrack(|| render_tab(tabs.read_value()[tab].clone()))}
                 </For>
             </div>
-            {use_context::<checks::SearchPanel>().map(checks::watch_bar)}
         </section>
     }
 }

@@ -1,4 +1,4 @@
-//! The parts of the workbench that are open.
+//! Whether the side panel is open, and on which view.
 
 use crate::session::{Target, use_selection, use_view_mode};
 use crate::ui::*;

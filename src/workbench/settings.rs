@@ -12,6 +12,7 @@ use faultline_catalog::{self as catalog, KnobInfo};
 use faultline_chunk::chunk;
 use faultline_player::knob_value;
 use faultline_sim::{Scenario, Timeline};
+pub use network::keeping_network;
 pub use switches::RuleSwitches;
 
 use super::PanelContent;
@@ -106,28 +107,31 @@ impl Settings {
         })
     }
 
-    /// Restarts the run with `change` applied to its scenario, and announces `description`.
-    fn change(self, description: &str, change: impl FnOnce(&mut Scenario)) -> Result<(), String> {
+    /// Restarts the run with `change` applied to its scenario, and announces `description`. The network's sliders stay
+    /// where they are, except for a knob that the change `sets`.
+    fn change(
+        self,
+        description: &str,
+        sets: Option<&str>,
+        change: impl FnOnce(&mut Scenario),
+    ) -> Result<(), String> {
         let mut scenario = self.scenario.get_untracked();
         change(&mut scenario);
-        self.restart.run(scenario).map_err(|SessionError(message)| message)?;
+        keeping_network(self.run, self.editor, sets, || self.restart.run(scenario))
+            .map_err(|SessionError(message)| message)?;
         announce(tr!("{change}. The run has restarted.", change = description));
         Ok(())
     }
 
-    /// Restarts the run with a knob set to `value`. The network's sliders stay where they are.
+    /// Restarts the run with a knob set to `value`.
     fn set(self, info: &KnobInfo, value: &str) -> Result<(), String> {
         let knob = info.knob.name;
-        let network =
-            untrack(|| self.run.with_timeline(|it| network::carried_over(it, knob))).unwrap_or_default();
-        self.change(&tr!("{knob} is {value}"), |scenario| {
+        self.change(&tr!("{knob} is {value}"), Some(knob), |scenario| {
             scenario.overrides.retain(|(name, _)| name != knob);
             if value != info.default {
                 scenario.overrides.push((knob.to_owned(), value.to_owned()));
             }
-        })?;
-        network.into_iter().for_each(|action| self.editor.act_or_warn(action));
-        Ok(())
+        })
     }
 }
 

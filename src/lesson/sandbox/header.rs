@@ -13,6 +13,7 @@ use crate::session::{Feature, StepDirection, use_restrictions, use_view_mode};
 use crate::shell::{Heading, MenuItem, More, Overlays, Sheet, keys, present, use_details};
 use crate::ui::widgets::{Icon, ThemeButton, focus_on, popover};
 use crate::ui::*;
+use crate::workbench::keeping_network;
 
 /// Renders the header and its sheets. An embed has no [`Heading`], and so no sheets.
 pub fn view(sandbox: Sandbox) -> View {
@@ -154,9 +155,11 @@ fn size(sandbox: Sandbox) -> Option<View> {
     let button = |label: &'static str, sign: &'static str, pick: fn(&[u16], u16) -> Option<&u16>| {
         let target = move || pick(&sandbox.definition.read_value().sizes, count.get()).copied();
         let resize = move |_| {
-            if let Some(nodes) = target() {
-                sandbox.start_over(&sandbox.definition.read_value().resize(&sandbox.scenario.get(), nodes));
-                announce(trn!("{n} server", "{n} servers", count.get()));
+            let Some(nodes) = target() else { return };
+            let scenario = sandbox.definition.read_value().resize(&sandbox.scenario.get(), nodes);
+            match keeping_network(sandbox.run, sandbox.editor, None, || sandbox.restart(&scenario)) {
+                Ok(()) => announce(trn!("{n} server", "{n} servers", count.get())),
+                Err(error) => notify(Severity::Warning, error.0),
             }
         };
         // At the end of the range, the button keeps the focus.

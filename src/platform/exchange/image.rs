@@ -69,7 +69,12 @@ pub enum CaptureTarget {
 pub fn find_target(target: CaptureTarget) -> Result<Element, String> {
     let (selector, error) = match target {
         CaptureTarget::Stage => (".stage-field", tr!("this page has no stage")),
-        CaptureTarget::Diagram => (".spacetime-plot", tr!("the space-time diagram is hidden; show it first")),
+        CaptureTarget::Diagram => (
+            ".spacetime-plot",
+            tr!(
+                "the diagram isn’t showing; in the sandbox or Details, open the Sequence tab and choose Diagram"
+            ),
+        ),
     };
     let found = document().query_selector(selector).ok().flatten();
     found.filter(|element| element.get_bounding_client_rect().width() > 0.0).ok_or_else(|| error.to_owned())

@@ -16,6 +16,9 @@ const MAX_FRAME_MS: f64 = 100.0;
 const EVENT_MS: f64 = 700.0;
 /// The duration at [`Speed::ByEvent`] of an event with the same timestamp as its predecessor.
 const SIMULTANEOUS_EVENT_MS: f64 = 260.0;
+/// The duration of each of the last [`SLOW_EVENTS`] events of a walk through a branch. Earlier ones go faster.
+const SLOW_EVENT_MS: f64 = 1_100.0;
+const SLOW_EVENTS: u32 = 25;
 /// The minimum interval between screen reader announcements during playback.
 const ANNOUNCE_INTERVAL_MS: f64 = 1_500.0;
 /// The minimum interval during guided playback, whose narration is shorter.
@@ -40,6 +43,7 @@ pub fn start_clock() {
                 if playback.is_slowed.get_value() { delta_ms * AIMING_SPEED_FACTOR } else { delta_ms };
             match playback.speed() {
                 _ if !playback.is_playing() => {}
+                _ if playback.is_walking() => clock.tick_walk(playback, delta_ms),
                 Speed::Guided => clock.tick_guided(playback, delta_ms, hovered_message(selection, setup)),
                 Speed::Scaled(_) | Speed::ByEvent => clock.tick(playback, delta_ms),
             }
@@ -97,6 +101,17 @@ impl Clock {
         if stepped && self.since_announcement_ms >= ANNOUNCE_INTERVAL_MS {
             playback.run.announce_event();
             self.since_announcement_ms = 0.0;
+        }
+    }
+
+    /// Advances [`Playback::walk_through`] by one frame.
+    fn tick_walk(&mut self, playback: Playback, delta_ms: f64) {
+        let remaining = playback.run.len() - playback.run.cursor();
+        let duration_ms = if remaining > SLOW_EVENTS { SIMULTANEOUS_EVENT_MS } else { SLOW_EVENT_MS };
+        self.elapsed_ms += delta_ms;
+        if self.elapsed_ms >= duration_ms {
+            self.elapsed_ms = 0.0;
+            playback.set_playing(playback.navigator.step() && remaining > 1);
         }
     }
 

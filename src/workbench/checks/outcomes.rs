@@ -25,19 +25,6 @@ pub fn Outcomes() -> impl IntoView {
     }
 }
 
-/// Renders the progress of the counterexample that is playing, if any, with a button to pause it.
-pub fn watch_bar(search_panel: SearchPanel) -> View {
-    let progress = move || {
-        search_panel.watched.get().map(|(cursor, end)| tr!("Counterexample: event {cursor} of {end}"))
-    };
-    let pause = move |_| search_panel.stop_watching();
-    view! {
-        <Show when=move || search_panel.watched.get().is_some()>
-            <p class="watch-bar">{progress}<button type="button" class="btn" on:click=pause>{tr!("Pause")}</button></p>
-        </Show>
-    }
-}
-
 fn render_outcome(search_panel: SearchPanel, outcome: Outcome) -> View {
     let Outcome { number, config, result } = outcome;
     let (class, symbol) = match result.end {

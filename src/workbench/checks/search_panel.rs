@@ -1,7 +1,6 @@
 //! The state of the counterexample search, including past results. It persists while other tabs are open.
 
 use std::rc::Rc;
-use std::time::Duration;
 
 use faultline_catalog as catalog;
 use faultline_model::KnobKind;
@@ -15,7 +14,7 @@ use crate::session::{
     CurrentRun, Navigator, Playback, RunEditor, SessionError, replay, use_editor, use_navigator,
     use_playback, use_run,
 };
-use crate::ui::widgets::{focus_on, is_focus_lost};
+use crate::ui::widgets::focus_on;
 use crate::ui::*;
 use crate::workbench::settings::current_value;
 use crate::workbench::{PanelView, Panes, use_panes};
@@ -68,10 +67,6 @@ impl Attempt {
 const MAX_OUTCOMES: usize = 8;
 /// The size of the cluster that "Find a failure" searches. It's the smallest with a majority and a minority.
 const SMALL_CLUSTER: u16 = 3;
-/// The time for which each event of a counterexample is shown. A search's run takes no virtual time.
-const WATCH_INTERVAL: Duration = Duration::from_millis(1_100);
-/// The number of events at the end of a counterexample that get that much time. Earlier ones go faster.
-const SLOW_EVENTS: u32 = 25;
 
 /// A handle to the page's search state.
 #[derive(Clone, Copy)]
@@ -92,8 +87,6 @@ pub struct SearchPanel {
     pub status: RwSignal<SearchStatus>,
     /// Completed searches, newest first.
     pub outcomes: RwSignal<Vec<Outcome>>,
-    /// The cursor and the last event of the counterexample that is playing.
-    pub watched: RwSignal<Option<(u32, u32)>>,
     panes: Panes,
     task: StoredValue<Option<WorkerTask>>,
 }
@@ -111,7 +104,6 @@ pub fn provide() {
         prepared_starts: StoredValue::new(vec![]),
         status: RwSignal::new(SearchStatus::Idle),
         outcomes: RwSignal::new(vec![]),
-        watched: RwSignal::new(None),
         panes: use_panes(),
         task: StoredValue::new(None),
     });
@@ -200,10 +192,9 @@ impl SearchPanel {
         announce(tr!("Search canceled."));
     }
 
-    /// Silently stops any search or playback of a counterexample, and forgets the results.
+    /// Silently stops any search and forgets the results.
     pub fn reset(self) {
         self.task.set_value(None);
-        self.watched.set(None);
         self.status.set(SearchStatus::Idle);
         self.outcomes.set(vec![]);
     }
@@ -238,7 +229,6 @@ impl SearchPanel {
         let result = link::decode(&counterexample.run)
             .map_err(|error| SessionError(error.to_string()))
             .and_then(|run| self.editor.open_as_branch(&run, counterexample.base));
-        self.watched.set(None);
         match result {
             Err(SessionError(message)) => notify(Severity::Warning, message),
             Ok(is_branch) if from_start => {
@@ -247,38 +237,15 @@ impl SearchPanel {
                 self.navigator.set_start_cursor(start.min(untrack(|| self.run.start_cursor())));
                 self.navigator.seek(start);
                 self.panes.open(PanelView::Figure(0));
-                request_animation_frame(|| _ = focus_on(".watch-bar button"));
-                self.watch(start, untrack(|| self.run.len()));
+                // Wait until the page has adopted the run.
+                request_animation_frame(move || {
+                    self.playback.walk_through();
+                    focus_on(".trans .play");
+                });
             }
             Ok(true) => announce(tr!("Opened on a new branch. The next event causes the violation.")),
             Ok(false) => announce(tr!("Opened as a new run. The next event causes the violation.")),
         }
-    }
-
-    /// Steps from `cursor` to `end` at a pace that can be followed, until the user moves the cursor or acts.
-    fn watch(self, cursor: u32, end: u32) {
-        self.watched.set(Some((cursor, end)));
-        let step = move || {
-            if self.watched.try_get_untracked().flatten() != Some((cursor, end)) {
-                return;
-            }
-            let is_undisturbed =
-                (self.run.cursor(), self.run.len()) == (cursor, end) && !self.playback.is_playing();
-            match is_undisturbed && cursor < end && self.navigator.step() {
-                true => self.watch(cursor + 1, end),
-                false => self.stop_watching(),
-            }
-        };
-        set_timeout(
-            move || untrack(step),
-            if end - cursor > SLOW_EVENTS { WATCH_INTERVAL / 3 } else { WATCH_INTERVAL },
-        );
-    }
-
-    /// Stops playing a counterexample. Its Pause button goes away, so the panel takes the focus.
-    pub fn stop_watching(self) {
-        self.watched.set(None);
-        request_animation_frame(|| _ = is_focus_lost() && focus_on("#view-panel"));
     }
 
     /// Returns the sentence of a property, or a phrase for all of them.

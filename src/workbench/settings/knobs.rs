@@ -29,7 +29,11 @@ pub fn Knobs(restart: Restart, featured: Vec<String>, defaults: Option<Signal<Sc
     let restore = defaults.map(|defaults| {
         // The defaults are always valid.
         let restore = move |_| {
-            _ = settings.change(tr!("All knobs are at their defaults"), |it| *it = defaults.get_untracked())
+            _ = restart.run(defaults.get_untracked());
+            announce(tr!(
+                "{change}. The run has restarted.",
+                change = tr!("All knobs are at their defaults")
+            ));
         };
         view! { <button type="button" class="btn" on:click=restore>{tr!("Restore defaults")}</button> }
     });
@@ -177,7 +181,10 @@ fn seed_field(settings: Settings) -> View {
     let seed = Memo::new(move |_| settings.scenario.read().seed.to_string());
     let set_seed = move |seed: u64| {
         error.set(
-            settings.change(&tr!("Seed {seed}"), |scenario| scenario.seed = seed).err().unwrap_or_default(),
+            settings
+                .change(&tr!("Seed {seed}"), None, |scenario| scenario.seed = seed)
+                .err()
+                .unwrap_or_default(),
         );
     };
     view! {
@@ -218,7 +225,9 @@ fn nodes_field(settings: Settings) -> View {
     let on_change = move |text: String| {
         let outcome = match text.trim().parse::<u16>() {
             Ok(nodes) if (1..=200).contains(&nodes) => {
-                settings.change(&trn!("{n} server", "{n} servers", nodes), |scenario| scenario.nodes = nodes)
+                settings.change(&trn!("{n} server", "{n} servers", nodes), None, |scenario| {
+                    scenario.nodes = nodes
+                })
             }
             _ => Err(tr!("Enter a whole number from 1 to 200.").to_owned()),
         };

@@ -7,7 +7,7 @@ use faultline_player::knob_value;
 use faultline_sim::{Action, Timeline};
 
 use super::current_value;
-use crate::session::{use_editor, use_run, use_stage_setup};
+use crate::session::{CurrentRun, RunEditor, SessionError, use_editor, use_run, use_stage_setup};
 use crate::ui::*;
 
 const LOSS_PERCENTS: [u32; 9] = [0, 1, 5, 10, 20, 30, 50, 75, 100];
@@ -21,15 +21,22 @@ pub fn Sliders() -> impl IntoView {
     }
 }
 
-/// Returns the actions that bring the sliders of a restarted run to where they are in `timeline`, except for the knob
-/// that is being `changed`.
-pub fn carried_over(timeline: &Timeline, changed: &str) -> Vec<Action> {
-    let tune = |knob: &str| {
+/// Calls `restart`, then brings the new run's sliders to where the old run's were, except for a knob that it `sets`.
+pub fn keeping_network(
+    run: CurrentRun,
+    editor: RunEditor,
+    sets: Option<&str>,
+    restart: impl FnOnce() -> Result<(), SessionError>,
+) -> Result<(), SessionError> {
+    let tune = |timeline: &Timeline, knob: &str| {
         let value = current_value(timeline, knob);
-        let is_tuned = knob != changed && value.as_deref() != knob_value(timeline, knob, 0);
+        let is_tuned = Some(knob) != sets && value.as_deref() != knob_value(timeline, knob, 0);
         value.filter(|_| is_tuned).map(|value| Action::Tune(knob.to_owned(), value))
     };
-    ["loss", "latency"].into_iter().filter_map(tune).collect()
+    let actions = ["loss", "latency"].map(|knob| untrack(|| run.with_timeline(|it| tune(it, knob)))?);
+    restart()?;
+    actions.into_iter().flatten().for_each(|action| editor.act_or_warn(action));
+    Ok(())
 }
 
 /// Renders a slider that stops at `presets` and at the run's own values. It needs the fault `verb` to be allowed.
