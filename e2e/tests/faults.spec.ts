@@ -306,3 +306,12 @@ test('a tap on a message stops the run until it has been dealt with', async ({ p
   await player.inspector.getByRole('button', { name: 'Drop', exact: true }).click();
   await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
 });
+
+test('a fast lock service gives two holders, and the run stops to show them', async ({ page, player }) => {
+  await page.goto('sandbox/lease-lock/');
+  await player.ready();
+  await player.tool('Skew clock').click();
+  await player.stage.getByRole('slider', { name: /^Clock of Lock/ }).click();
+  await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
+  expect((await player.view()).nodes.filter((it) => it.role === 'holder')).toHaveLength(2);
+});

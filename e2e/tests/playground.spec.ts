@@ -13,7 +13,7 @@ test('a sandbox opens running, and tells who wins once the leader has crashed', 
   await player.tool('Crash server').click();
   await button(page, 'Crash S1').click();
   await expect(player.caption).toContainText(/S[2-5] wins a majority of the votes/, { timeout: 30_000 });
-  await expect(player.caption).toContainText('★ Crash the leader');
+  await expect(player.caption).toContainText('★ Dare met: Crash the leader');
   await player.button('Dares 1/3').click();
   await expect(dares(page).first()).toHaveClass(/met/);
   await expect(button(page, 'Pause'), 'a star doesn’t stop the run').toBeVisible();

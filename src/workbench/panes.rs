@@ -3,11 +3,16 @@
 use crate::session::{Target, use_selection, use_view_mode};
 use crate::ui::*;
 
+/// The windows in which the panel covers the stage, and so starts closed. This must match the style sheet.
+const PANEL_COVERS_STAGE: &str = "(width < 700px), (width < 1000px) and (height < 900px)";
+
 /// The state of the side panel, which other parts of the page can open.
 #[derive(Clone, Copy)]
 pub struct Panes {
     /// Whether the side panel is showing.
     pub is_open: RwSignal<bool>,
+    /// Whether the window is too small to show the panel beside the stage.
+    pub covers_stage: Signal<bool>,
     view: RwSignal<PanelView>,
 }
 
@@ -17,7 +22,11 @@ pub fn use_panes() -> Panes {
 
 impl Panes {
     pub fn provide() {
-        let panes = Panes { is_open: RwSignal::new(true), view: RwSignal::new(PanelView::Figure(0)) };
+        let panes = Panes {
+            is_open: RwSignal::new(true),
+            covers_stage: use_media_query(PANEL_COVERS_STAGE),
+            view: RwSignal::new(PanelView::Figure(0)),
+        };
         provide_context(panes);
         let (selection, mode) = (use_selection(), use_view_mode());
         effect(move |_| {

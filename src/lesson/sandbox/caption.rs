@@ -9,7 +9,7 @@ use faultline_player::sandbox::broken_assumptions;
 use faultline_sim::Timeline;
 
 use super::Sandbox;
-use crate::session::CurrentRun;
+use crate::session::{CurrentRun, use_stage_effects};
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 use crate::workbench::transport::watch_violations;
@@ -68,7 +68,7 @@ pub fn view(sandbox: Sandbox) -> View {
     }
 }
 
-/// Renders the latest violation since the learner's last move, even if it's over.
+/// Renders the latest violation since the learner's last move, even if it's over, and pauses at the first.
 fn violation(sandbox: Sandbox) -> impl IntoView {
     let (run, violations) = (sandbox.run, watch_violations());
     let text = Memo::new(move |_| {
@@ -81,6 +81,16 @@ fn violation(sandbox: Sandbox) -> impl IntoView {
                 reason = latest.reason
             )
         })
+    });
+    let (playback, effects) = (sandbox.playback, use_stage_effects());
+    effect(move |was_violated: Option<bool>| {
+        let is_violated = text.with(Option::is_some);
+        // Two holders of a lease, say, would be gone before anyone had seen them.
+        if is_violated && was_violated == Some(false) && untrack(|| playback.is_playing()) {
+            playback.set_playing(false);
+            effects.show_remark(None, tr!("Paused at a violation. Press Play to go on").to_owned());
+        }
+        is_violated
     });
     move || text.get().map(|text| view! { <p class="violated-at">{text}</p> })
 }
@@ -101,7 +111,7 @@ fn new_star(sandbox: Sandbox, caption: Memo<Caption>) -> impl IntoView {
         let moves = caption.read().moves;
         earned.maybe_update(|earned| earned.take_if(|it| it.1 != moves).is_some());
     });
-    move || earned.get().map(|(dare, _)| view! { <p>"★ "{dare}</p> })
+    move || earned.get().map(|(dare, _)| view! { <p>"★ "{tr!("Dare met: {dare}")}</p> })
 }
 
 fn follow_run(sandbox: Sandbox) -> Memo<Caption> {

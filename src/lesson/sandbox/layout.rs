@@ -20,9 +20,6 @@ use crate::ui::*;
 use crate::workbench::transport::Transport;
 use crate::workbench::{Panel, PanelContent, use_panes};
 
-/// The windows in which the panel covers the stage, and so starts closed. This must match the style sheet.
-const PANEL_COVERS_STAGE: &str = "(width < 700px), (width < 1000px) and (height < 900px)";
-
 impl Sandbox {
     /// Renders the whole view, with the given playback controls.
     pub fn view(self, controls: Controls) -> View {
@@ -31,7 +28,7 @@ impl Sandbox {
         provide_context(self.player);
         let (is_open, is_wide) = (use_panes().is_open, RwSignal::new(false));
         let has_panel = !restrictions.disables(Feature::Details);
-        is_open.set(has_panel && !use_media_query(PANEL_COVERS_STAGE).get_untracked());
+        is_open.set(has_panel && !use_panes().covers_stage.get_untracked());
         let shows_panel = move || has_panel && is_open.get();
         view! {
             <div class="sandbox" class:panel-open=shows_panel class:panel-wide=is_wide>

@@ -6,7 +6,7 @@ use leptos::ev::SubmitEvent;
 
 use super::entries::node_title;
 use crate::session::{CurrentRun, use_editor, use_run, use_stage_setup};
-use crate::ui::widgets::focus_on;
+use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
 
 /// The placeholder for the server that a client sends its request to.
@@ -165,7 +165,11 @@ pub fn RequestForm(
             </Show>
             {fields}
             <button class="btn p">{tr!("Send")}</button>
-            <Show when=is_brief><button type="button" class="btn quiet" on:click=expand>{tr!("Other requests")}</button></Show>
+            <Show when=is_brief>
+                <button type="button" class="btn square quiet" aria-label=tr!("Other requests") title=tr!("Other requests") on:click=expand>
+                    {Icon::More.view()}
+                </button>
+            </Show>
         </form>
     }
 }

@@ -237,6 +237,7 @@ impl SearchPanel {
                 self.navigator.set_start_cursor(start.min(untrack(|| self.run.start_cursor())));
                 self.navigator.seek(start);
                 self.panes.open(PanelView::Figure(0));
+                self.panes.is_open.set(!self.panes.covers_stage.get_untracked());
                 // Wait until the page has adopted the run.
                 request_animation_frame(move || {
                     self.playback.walk_through();
