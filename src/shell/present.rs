@@ -29,19 +29,19 @@ const FULL_SCREEN_ICON: &str =
     "M2 2h4.5v1.5h-3v3H2zM9.5 2H14v4.5h-1.5v-3h-3zM2 9.5h1.5v3h3V14H2zM12.5 9.5H14V14H9.5v-1.5h3z";
 
 chunk! {
-    present: fn load_bar(title: Signal<String>, controls: Option<LazyPane>) -> LazyPane {
-        Rc::new(move || view! { <Bar title controls=controls.clone()/> })
+    present: fn load_bar(title: Signal<String>, controls: Option<Callback<(), View>>) -> LazyPane {
+        Rc::new(move || view! { <Bar title controls/> })
     }
 }
 
 /// Renders the bar, and keeps the page set up for a projector for as long as it's mounted. A sandbox has `controls` in
 /// place of a lesson's progress.
-pub fn bar(title: Signal<String>, controls: Option<LazyPane>) -> View {
-    lazy(tr!("The header"), move || load_bar(title, controls.clone()))
+pub fn bar(title: Signal<String>, controls: Option<Callback<(), View>>) -> View {
+    lazy(tr!("The header"), move || load_bar(title, controls))
 }
 
 #[component]
-fn Bar(title: Signal<String>, controls: Option<LazyPane>) -> impl IntoView {
+fn Bar(title: Signal<String>, controls: Option<Callback<(), View>>) -> impl IntoView {
     let current_lesson = use_current_lesson();
     let is_framed = window().parent().ok().flatten().is_some_and(|parent| parent != window());
     let shows_code = RwSignal::new(false);
@@ -84,7 +84,7 @@ fn Bar(title: Signal<String>, controls: Option<LazyPane>) -> impl IntoView {
     view! {
         <header class="top present-bar" class:narrow=is_step>
             <p class="top-title"><b>{move || title.get()}</b></p>
-            {controls.map_or_else(|| progress.into_view(), |render| untrack(&*render))}
+            {controls.map_or_else(|| progress.into_view(), |render| untrack(|| render.run(())))}
             <button
                 type="button" class="btn quiet qr-button" aria-label=tr!("QR code") title=tr!("Enlarge the QR code (Q)")
                 aria-expanded=move || shows_code.get().to_string() on:click=move |_| shows_code.update(|it| *it = !*it)

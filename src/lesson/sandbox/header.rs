@@ -1,7 +1,5 @@
 //! The sandbox's header: the situation, the number of servers, the dares, and the ways to start over and to leave.
 
-use std::rc::Rc;
-
 use faultline_catalog as catalog;
 use faultline_course::Lesson;
 use faultline_player::{AttemptInput, PlaygroundInput};
@@ -22,8 +20,8 @@ pub fn view(sandbox: Sandbox) -> View {
     let header = move || {
         if mode.is_presenting() {
             follow_remote(sandbox);
-            let controls = move || view! { <h1 class="sr">{name}</h1> {controls(sandbox)} };
-            return present::bar(name.into(), Some(Rc::new(controls)));
+            let controls = move |()| view! { <h1 class="sr">{name}</h1> {controls(sandbox)} };
+            return present::bar(name.into(), Some(Callback::new(controls)));
         }
         untrack(|| {
             view! {
