@@ -36,7 +36,8 @@ fn tuning_the_network_affects_only_later_messages() {
         world.apply(&action).unwrap();
     }
     let fate = |client: u16| {
-        let message = AnyWorld::in_flight(&world).into_iter().find(|it| it.from.node == NodeId(client)).unwrap();
+        let message =
+            AnyWorld::in_flight(&world).into_iter().find(|it| it.from.node == NodeId(client)).unwrap();
         (message.will_be_lost, message.due > Time(100_000))
     };
     assert_eq!((fate(3), fate(4)), ((false, false), (true, true)));
