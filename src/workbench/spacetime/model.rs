@@ -283,7 +283,8 @@ mod tests {
         let full = DiagramModel::default().sync(&timeline);
         timeline.forget_before(100);
         let trace = full.clone().sync(&timeline).trace;
-        assert_eq!((trace.len(), trace.dot(100), trace.nearest_event(1)), (201, None, 101));
+        assert!(!trace.dot(101).unwrap().is_drawn());
+        assert_eq!((trace.len(), trace.dot(100), trace.nearest_event(1)), (201, None, 102));
         assert_eq!(trace.dot(150).map(|dot| dot.at), full.trace.dot(150).map(|dot| dot.at));
         assert!(trace.arrows().iter().all(|arrow| arrow.sent >= timeline.start_time()));
         assert_eq!(trace.bands()[0].from, timeline.start_time(), "S2 is still down");
