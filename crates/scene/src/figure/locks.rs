@@ -20,6 +20,8 @@ const WIDE_PANEL: f64 = 22.0;
 const MAX_PANEL: f64 = 28.0;
 /// The height for each of the resources if they are above each other, in ems.
 const STACKED_HEIGHT: f64 = 8.1;
+/// The most machines whose resources fit side by side on a phone. The sandbox's panel stacks them, and has no limit.
+const MAX_OWNERS_IN_A_STRIP: usize = 3;
 /// The most lines below a value, counting the lease.
 const MAX_LINES: usize = 2;
 
@@ -34,7 +36,13 @@ pub(super) static RENDERER: Renderer = Renderer {
 
 fn describe(figure: Figure, scene: &mut Scene, casting: &Casting, _: Option<Drag>) {
     let Figure::Locks(mut locks) = figure else { return };
-    retain(&mut locks.resources, |resource| resource.node.is_none_or(|id| scene.node(id).is_some()));
+    let mut owners: Vec<_> =
+        locks.resources.iter().filter_map(|it| scene.node(it.node?)).map(|it| it.id).collect();
+    owners.dedup();
+    if !casting.has_tools {
+        owners.truncate(MAX_OWNERS_IN_A_STRIP);
+    }
+    retain(&mut locks.resources, |resource| resource.node.is_none_or(|id| owners.contains(&id)));
     for resource in &mut locks.resources {
         if let Some(node) = resource.node.and_then(|id| scene.node(id)).filter(|_| resource.name.is_empty()) {
             resource.name.clone_from(&node.name);
