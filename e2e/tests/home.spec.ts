@@ -104,7 +104,7 @@ test('search finds titles, terms and systems from the keyboard', { tag: '@core' 
   await page.keyboard.press('Escape');
   await expect(cards(page)).toHaveCount(count);
   await expect(page).toHaveURL(baseURL!);
-  await expect(player.outcome).toContainText('Crash the leader');
+  await expect(player.outcome).toContainText('Three servers keep copies');
 });
 
 test('a result’s picture changes with the search', async ({ page, player }) => {
