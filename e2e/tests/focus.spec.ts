@@ -2,7 +2,6 @@
 // are announced to screen readers.
 import type { Page } from '@playwright/test';
 import { expect, extendFirstStep, test } from '../pages/fixtures';
-import { plainText } from '../pages/lesson';
 
 /** Presses `key` until the focused element has the given name. */
 async function tabTo(page: Page, key: 'Tab' | 'Shift+Tab', name: string | RegExp, maxPresses = 80) {
@@ -13,8 +12,6 @@ async function tabTo(page: Page, key: 'Tab' | 'Shift+Tab', name: string | RegExp
   }
   throw new Error(`${key} never focused ${name}`);
 }
-
-const focusedText = (page: Page) => page.evaluate(() => document.activeElement?.textContent ?? '');
 
 test('Tab and Enter answer a question and advance', { tag: '@core' }, async ({ page, player }) => {
   await player.openLesson('message-loss');

@@ -10,7 +10,7 @@ test('the interface and narration stay in Spanish across pages', { tag: '@core' 
   await expect(page.getByRole('link', { name: /^Paxos/ })).toContainText('En inglés');
   await player.openSandbox('raft', '?at=14');
   await expect(page.getByRole('button', { name: 'Reproducir', exact: true })).toBeVisible();
-  await expect(page.getByText(/^S\d .*mayoría de/).first()).toBeVisible();
+  await expect(page.getByText(/S\d obtiene la mayoría de/).first()).toBeVisible();
   await page.goto('trace/');
   await page.getByRole('button', { name: 'Probar un ejemplo' }).click();
   await expect(page.getByText('8 eventos en 3 máquinas.').first()).toBeVisible();
