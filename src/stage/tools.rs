@@ -95,7 +95,7 @@ impl Tools {
         self.clock_owner.set(None);
     }
 
-    /// Returns the chosen tool, unless something stands in its way.
+    /// Returns the chosen tool, if it can be used.
     fn active(self) -> Option<Tool> {
         self.chosen().filter(|tool| self.obstacle(*tool).is_none())
     }

@@ -142,7 +142,7 @@ fn Position() -> impl IntoView {
     let playback = use_playback();
     let skipped = move || {
         let label = playback.time_skip_label()?;
-        // A nested view is never reused, so each label fades anew.
+        // A nested view is never reused, so each label restarts its fade.
         Some(move || view! { <span class="time-skipped">{label.clone()}</span> })
     };
     view! { <span class="time-now">{move || format::timestamp(Time(playback.time_us() as u64))}</span> {skipped} }

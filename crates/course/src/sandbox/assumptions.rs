@@ -11,7 +11,7 @@ use crate::Lesson;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Assumption {
     pub breach: Breach,
-    /// The sentence that says that it's broken. `{name}` stands for the node, the operation or the knob.
+    /// The sentence that says that it's broken. `{name}` is replaced with the node, the operation or the knob.
     pub text: String,
     /// The English sentence of the first property that depends on it. Empty if they all do, or only progress does.
     pub guarantee: String,

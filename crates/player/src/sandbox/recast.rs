@@ -38,7 +38,7 @@ pub(super) fn recast(lesson: &mut Lesson, old: &Cast, new: &Cast) {
     playground.controls.retain(|it| can_run(&it.run) && it.values.iter().all(|value| can_run(&value.value)));
 }
 
-/// Shows the clients that a lesson leaves out, unless another node's screen stands for them.
+/// Shows the clients that a lesson leaves out, unless another node's screen represents them.
 pub(super) fn show_clients(lesson: &mut Lesson, cast: &Cast) {
     let screens = lesson.casting.parts.iter().filter_map(|(_, part)| part.screen.as_ref());
     let represented: Vec<String> = screens.map(|screen| screen.of.clone()).collect();

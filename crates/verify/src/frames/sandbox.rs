@@ -34,7 +34,7 @@ pub struct Room {
     figure_width: f64,
 }
 
-/// A laptop, a phone and an embed. The last also stands for a panel that has been widened.
+/// A laptop, a phone and an embed. The last also covers a panel that has been widened.
 pub const ROOMS: [Room; 3] = [
     Room { window: Window::LAPTOP, stage: Canvas::new(868.0, 502.0), figure_width: 380.0 },
     Room { window: Window::PHONE, stage: Canvas::new(390.0, 392.0), figure_width: 360.0 },
