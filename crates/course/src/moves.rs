@@ -495,7 +495,7 @@ impl Rules {
 ///
 /// Returns `start` if there has been no move since that position.
 pub fn last_move(timeline: &Timeline, start: u32) -> u32 {
-    let interventions = timeline.interventions();
+    let interventions = timeline.past_interventions();
     let is_move = |action: &Action| match *action {
         Action::Catch(_) | Action::Sync(_) | Action::ProcessNext(_) => false,
         Action::Deliver(id) => {
@@ -503,6 +503,6 @@ pub fn last_move(timeline: &Timeline, start: u32) -> u32 {
         }
         _ => true,
     };
-    let last = interventions.iter().rfind(|it| it.after < timeline.cursor() && is_move(&it.action));
+    let last = interventions.iter().rfind(|it| is_move(&it.action));
     last.map_or(start, |it| it.after.max(start))
 }

@@ -335,9 +335,8 @@ impl Playback {
 
     /// Returns the position and time just before the learner's last intervention in an attempt, unless it's too old to undo.
     pub(crate) fn undo_point(&self, timeline: &Timeline) -> Option<(u32, Time)> {
-        let is_by_hand =
-            |it: &&Intervention| it.after < timeline.cursor() && !timeline.is_planned(it.after + 1);
-        let last = timeline.interventions().iter().rfind(is_by_hand)?;
+        let is_by_hand = |it: &&Intervention| !timeline.is_planned(it.after + 1);
+        let last = timeline.past_interventions().iter().rfind(is_by_hand)?;
         if self.id != RunId::Attempt || last.after < self.start().max(timeline.start()) {
             return None;
         }

@@ -69,7 +69,7 @@ impl Tool {
     /// Returns the reason why the tool can't apply to the visible part of `world`, if it can't.
     pub fn obstacle(self, world: &dyn AnyWorld, casting: &Casting) -> Option<&'static str> {
         let cast = world.cast();
-        let is_visible = |id: &NodeId| casting.part_of(cast.name(*id), cast.role(*id)).hidden != Some(true);
+        let is_visible = |id: &NodeId| !casting.part_of(cast.name(*id), cast.role(*id)).is_hidden();
         let nodes = || cast.iter().map(|(id, _)| id).filter(is_visible);
         let has_network = || nodes().any(|a| nodes().any(|b| a != b && world.has_link(a, b)));
         match self {
@@ -219,7 +219,7 @@ impl Toolbox<'_> {
 
     /// Returns the messages on the stage that haven't been lost already, oldest first.
     pub fn droppable(&self) -> impl Iterator<Item = &InFlightMessage> {
-        let is_shown = |node: NodeId| self.casting.part(&self.view.nodes[node.index()]).hidden != Some(true);
+        let is_shown = |node: NodeId| !self.casting.part(&self.view.nodes[node.index()]).is_hidden();
         self.view
             .in_flight
             .iter()
@@ -230,8 +230,7 @@ impl Toolbox<'_> {
     pub fn user_on_both_sides(&self) -> Option<&NodeView> {
         let (groups, world) = (self.groups()?, self.timeline.world());
         let reaches = |user: NodeId, group: &[NodeId]| group.iter().any(|&other| world.has_link(user, other));
-        let mut users =
-            self.members().filter(|it| it.is_client && self.casting.part(it).hidden != Some(true));
+        let mut users = self.members().filter(|it| it.is_client && !self.casting.part(it).is_hidden());
         users.find(|it| groups.iter().all(|group| !group.contains(&it.node) && reaches(it.node, group)))
     }
 
@@ -271,7 +270,7 @@ impl Toolbox<'_> {
 
     /// Returns the groups of the partition that is in force, if there is one.
     fn groups(&self) -> Option<&[Vec<NodeId>]> {
-        let mut past = self.timeline.interventions().iter().filter(|it| it.after < self.timeline.cursor());
+        let mut past = self.timeline.past_interventions().iter();
         match &past.rfind(|it| matches!(it.action, Action::Partition(_) | Action::HealAll))?.action {
             Action::Partition(groups) if self.has_cut_link() => Some(groups),
             _ => None,

@@ -268,9 +268,7 @@ impl Watcher {
     /// Returns the cost of the attempt up to the cursor.
     pub fn cost(&self, timeline: &Timeline) -> GoalCost {
         let events = timeline.events().after(self.start).until(timeline.cursor());
-        let interventions = timeline.interventions().iter();
-        let in_attempt =
-            interventions.filter(|entry| entry.after >= self.start && entry.after < timeline.cursor());
+        let in_attempt = timeline.past_interventions().iter().filter(|entry| entry.after >= self.start);
         let counts = ActionCounts::new(in_attempt);
         GoalCost {
             steps: events.iter().filter(|event| event.kind.is_step()).count() as u32,

@@ -66,6 +66,11 @@ pub struct Part {
 }
 
 impl Part {
+    /// Returns `true` if the node is left out of the picture.
+    pub fn is_hidden(&self) -> bool {
+        self.hidden == Some(true)
+    }
+
     /// Removes the screen. If it shows another node's operations, its user's drawing and name go with it.
     pub fn remove_screen(&mut self) {
         if self.screen.take().is_some_and(|screen| !screen.of.is_empty()) {
@@ -121,7 +126,7 @@ impl Casting {
         // A figure on the stage leaves a screen no room to spare.
         let is_onlooker = node.is_client && (node.cast_role == "client" || self.figure.is_some());
         let is_user = is_onlooker && part.screen.is_some() && !self.fallible_screens.contains(&node.id);
-        part.hidden != Some(true) && !is_user
+        !part.is_hidden() && !is_user
     }
 
     /// Merges all parts that apply to `node`.

@@ -31,7 +31,7 @@ pub fn describe(
 ) -> Scene {
     let figure = world.and_then(|world| world.figure(casting.figure?));
     let node = |node_view: &NodeView| {
-        let part = Some(casting.part(node_view)).filter(|part| part.hidden != Some(true))?;
+        let part = Some(casting.part(node_view)).filter(|part| !part.is_hidden())?;
         let mut node = describe_node(node_view, &part, view, casting, overlay);
         if let Some(spec) = &part.screen
             && let Some(renderer) = screen::renderer()

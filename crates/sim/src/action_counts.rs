@@ -18,10 +18,7 @@ pub struct ActionCounts {
 impl ActionCounts {
     /// Returns the totals at the timeline's cursor.
     pub fn at_cursor(timeline: &Timeline) -> ActionCounts {
-        let cursor = timeline.cursor();
-        let interventions =
-            timeline.interventions().iter().take_while(|intervention| intervention.after < cursor);
-        ActionCounts::new(interventions)
+        ActionCounts::new(timeline.past_interventions())
     }
 
     /// Returns the totals for the given interventions.

@@ -191,6 +191,12 @@ impl Timeline {
         &self.branches[self.current].interventions
     }
 
+    /// Returns the interventions that have happened by the cursor, in order.
+    pub fn past_interventions(&self) -> &[Intervention] {
+        let all = self.interventions();
+        &all[..all.partition_point(|intervention| intervention.after < self.cursor())]
+    }
+
     /// Returns the action behind event number `event`, if that event was an intervention.
     pub fn action_at(&self, event: u32) -> Option<&Action> {
         let after = event.checked_sub(1)?;

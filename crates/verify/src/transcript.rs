@@ -450,7 +450,7 @@ impl<'l> Transcriber<'l> {
 /// Returns the text on a node's card, or `None` if the node is hidden.
 fn card_text(node: &NodeView, casting: &Casting) -> Option<String> {
     let part = casting.part(node);
-    if part.hidden == Some(true) {
+    if part.is_hidden() {
         return None;
     }
     let mut parts = vec![node.status_label.clone().unwrap_or_else(|| node.role.clone())];

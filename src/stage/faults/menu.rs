@@ -264,9 +264,7 @@ pub fn Actions(target: Target) -> impl IntoView {
     // Listing the entries tries some of them on copies of the world, which is too slow to do at every event.
     let occasion = Memo::new(move |_| match is_message || !playback.is_playing() {
         true => (Some(run.revision()), None),
-        false => {
-            (None, run.with_timeline(|it| it.interventions().partition_point(|act| act.after < it.cursor())))
-        }
+        false => (None, run.with_timeline(|it| it.past_interventions().len())),
     });
     let contents = move || {
         occasion.track();

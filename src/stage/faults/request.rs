@@ -109,7 +109,7 @@ pub fn RequestForm(
         let (view, staging) = (run.view(), setup.staging());
         let mut nodes: Vec<&NodeView> = view.nodes.iter().filter(|it| !it.operations.is_empty()).collect();
         nodes.retain(|it| it.status != Status::Left && node.is_none_or(|node| node == it.node));
-        nodes.sort_by_key(|it| (staging.casting.part(it).hidden == Some(true), !it.is_client));
+        nodes.sort_by_key(|it| (staging.casting.part(it).is_hidden(), !it.is_client));
         nodes.iter().map(|it| (it.node, run.name(&it.id))).collect::<Vec<_>>()
     });
     let (chosen_sender, chosen_form) = (RwSignal::new(None), RwSignal::new(None));

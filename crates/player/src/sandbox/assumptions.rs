@@ -44,7 +44,7 @@ fn faults(sandbox: &Sandbox, timeline: &Timeline) -> Vec<(Hazard, String)> {
     let settings = scenario.overrides.iter().filter_map(|(knob, value)| Hazard::of_network(knob, value));
     let mut faults: Vec<_> = settings.map(|hazard| (hazard, String::new())).collect();
     let mut history = FaultHistory::default();
-    let past = timeline.interventions().iter().skip(skipped).take_while(|it| it.after < timeline.cursor());
+    let past = timeline.past_interventions().iter().skip(skipped);
     for action in past.map(|it| &it.action).filter(|action| !is_harmless(action)) {
         let name = match action {
             Action::Crash(node) | Action::Kill(node) | Action::Restart(node, _) | Action::Corrupt(node) => {

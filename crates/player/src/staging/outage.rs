@@ -22,7 +22,7 @@ pub(super) fn verdict(
     let part = |node| casting.part_of(cast.name(node), cast.role(node));
     let nodes = || cast.iter().filter(|(_, member)| !member.has_left).map(|(node, _)| node);
     let servers: Vec<NodeId> =
-        nodes().filter(|&it| cast.kind(it) == Kind::Server && part(it).hidden != Some(true)).collect();
+        nodes().filter(|&it| cast.kind(it) == Kind::Server && !part(it).is_hidden()).collect();
     if servers.len() > 1 && !servers.iter().any(|&node| system.is_running(node)) {
         return Some(SystemVerdict::new(Tone::Bad, tr!("No server is running"), &[]));
     }

@@ -33,7 +33,7 @@ pub fn export(timeline: &Timeline) -> Script {
 
     let cursor = timeline.cursor();
     let (mut replayer, mut events_covered) = (Replayer::new(timeline), 0);
-    for intervention in timeline.interventions().iter().filter(|intervention| intervention.after < cursor) {
+    for intervention in timeline.past_interventions() {
         while replayer.world().event_count() < intervention.after && replayer.step(timeline).is_some() {}
         let act = Act::from_action(&intervention.action, replayer.world())
             .expect("a recorded intervention refers to an existing message or timer");
