@@ -7,9 +7,9 @@ use std::cmp::Reverse;
 
 use faultline_course::moves::last_move;
 use faultline_i18n::{tr, translate};
-use faultline_model::NodeId;
+use faultline_model::{NodeId, RuleId};
 use faultline_scene::Names;
-use faultline_sim::{EventKind, NodeView, Status, Timeline};
+use faultline_sim::{Event, EventKind, NodeView, Status, Timeline};
 
 /// The number of events to look back on. A timeline's checkpoints are dense for about this long.
 const RECENT_EVENTS: u32 = 1_024;
@@ -19,18 +19,22 @@ const MAX_FOLLOWED_NODES: usize = 32;
 const ROUTINE_PERIOD: u32 = 20;
 
 /// Returns up to two sentences about the run at its cursor, the more important one first. The events up to position
-/// `start` are setup.
-pub fn sentences(timeline: &Timeline, names: &Names, start: u32) -> Vec<String> {
+/// `start` are setup. `notable` has the IDs of the rules that are always worth a mention.
+pub fn sentences(timeline: &Timeline, names: &Names, notable: &[String], start: u32) -> Vec<String> {
     let oldest = timeline.cursor().saturating_sub(RECENT_EVENTS).max(timeline.start());
     let since = last_move(timeline, start).min(timeline.cursor());
     let turn = role_change(timeline, names, since.max(oldest));
+    let decision_by = |speaker: Option<NodeId>, since: u32| {
+        let unspoken = latest_unspoken(timeline, names, notable, since.max(oldest), speaker);
+        unspoken.max(latest_decision(timeline, names, since, speaker))
+    };
     // The machine whose role has changed is heard first: a deposed leader, say, that erases its entries.
     let decision = match turn.as_ref().and_then(|(number, _)| Some((*number, timeline.event(*number)?.node)))
     {
-        Some((number, node)) => latest_decision(timeline, names, number - 1, Some(node))
-            .or_else(|| latest_decision(timeline, names, number, None)),
-        None => latest_decision(timeline, names, since, None),
+        Some((number, node)) => decision_by(Some(node), number - 1).or_else(|| decision_by(None, number)),
+        None => decision_by(None, since),
     };
+    let decision = decision.filter(|it| turn.as_ref() != Some(it));
     // A change of role needs no sequel, unless a machine has given a reason since.
     let is_sequel =
         |event: &u32| turn.is_none() && decision.as_ref().is_none_or(|(decided, _)| event > decided);
@@ -70,9 +74,9 @@ fn role_change(timeline: &Timeline, names: &Names, since: u32) -> Option<(u32, S
     // A handler may cite everyday rules after the one that matters. Among equals, the last describes the event.
     let earlier = || (number.saturating_sub(RECENT_EVENTS) + 1..number).filter_map(|it| timeline.event(it));
     let uses = |rule: &_| earlier().flat_map(|it| it.rules.iter()).filter(|it| it == rule).count();
-    let rule = world.metadata().rule(event.rules.iter().max_by_key(|rule| Reverse(uses(rule)))?)?;
+    let change =
+        describe(timeline, names, event, event.rules.iter().max_by_key(|rule| Reverse(uses(rule)))?)?;
     let node = names.of(world.cast().name(event.node));
-    let change = format!("{node} {}.", translate(rule.sentence));
     let is_first = timed_out_first(timeline, since, number) == Some(true);
     Some((number, if is_first { format!("{} {change}", tr!("{node} timed out first.")) } else { change }))
 }
@@ -108,9 +112,43 @@ fn latest_decision(
     Some((decision.event, format!("{}: {quote}", names.of(cast.name(node)))))
 }
 
+/// Like [`latest_decision`], for a `notable` rule that another one followed in the same event. A machine gives a reason
+/// only for the last.
+fn latest_unspoken(
+    timeline: &Timeline,
+    names: &Names,
+    notable: &[String],
+    since: u32,
+    speaker: Option<NodeId>,
+) -> Option<(u32, String)> {
+    let metadata = timeline.world().metadata();
+    let is_notable = |rule| metadata.rule(rule).is_some_and(|rule| notable.iter().any(|id| id == rule.id));
+    (since + 1..=timeline.cursor()).rev().find_map(|number| {
+        let event = timeline.event(number).filter(|event| speaker.is_none_or(|it| it == event.node))?;
+        let rule = event.rules.iter().find(|&rule| event.rules.last() != Some(rule) && is_notable(rule))?;
+        Some((number, describe(timeline, names, event, rule)?))
+    })
+}
+
+/// Returns the sentence for one of the rules that `event` applied.
+fn describe(timeline: &Timeline, names: &Names, event: &Event, rule: RuleId) -> Option<String> {
+    let world = timeline.world();
+    Some(format!(
+        "{} {}.",
+        names.of(world.cast().name(event.node)),
+        translate(world.metadata().rule(rule)?.sentence)
+    ))
+}
+
+/// Returns `true` for a timeout that only repeats the one that armed it, as a heartbeat's does.
+fn is_periodic(timeline: &Timeline, event: &Event) -> bool {
+    event.kind == EventKind::Fired
+        && timeline.event(event.cause).is_some_and(|cause| cause.rules == event.rules)
+}
+
 /// Returns the last event after position `since` that is a move, or that applies a rule and either follows from a move
 /// through messages alone, or hasn't been routine since position `oldest`. Nothing is news before the first move, and
-/// nor are a workload's requests.
+/// nor are a workload's requests or periodic timeouts.
 fn latest_news(timeline: &Timeline, oldest: u32, since: u32) -> Option<u32> {
     let events_after =
         |position: u32| (position + 1..=timeline.cursor()).filter_map(|it| Some((it, timeline.event(it)?)));
@@ -125,7 +163,8 @@ fn latest_news(timeline: &Timeline, oldest: u32, since: u32) -> Option<u32> {
         let is_reaction =
             event.kind == EventKind::Delivered && consequences.binary_search(&event.cause).is_ok();
         let follows = is_reaction || is_move(number);
-        let is_background = event.kind == EventKind::Invoked || news.is_none();
+        let is_background =
+            event.kind == EventKind::Invoked || is_periodic(timeline, event) || news.is_none();
         consequences.extend(follows.then_some(number));
         if event
             .rules

@@ -9,7 +9,7 @@ use faultline_player::sandbox::broken_assumptions;
 use faultline_sim::Timeline;
 
 use super::Sandbox;
-use crate::session::{CurrentRun, use_stage_effects};
+use crate::session::{CurrentRun, use_stage_effects, use_stage_setup};
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
 use crate::workbench::transport::watch_violations;
@@ -115,7 +115,7 @@ fn new_star(sandbox: Sandbox, caption: Memo<Caption>) -> impl IntoView {
 }
 
 fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
-    let (run, playback) = (sandbox.run, sandbox.playback);
+    let (run, playback, setup) = (sandbox.run, sandbox.playback, use_stage_setup());
     let last_cursor = StoredValue::new(None::<u32>);
     Memo::new(move |shown: Option<&Caption>| {
         let (revision, cursor, now_ms) = (run.revision(), run.cursor(), js_sys::Date::now());
@@ -136,7 +136,7 @@ fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
         let write = |timeline: &Timeline| Caption {
             sentences: match run.narrate(cursor).filter(|_| has_stepped && !playback.is_playing()) {
                 Some(event) => vec![event.text],
-                None => sentences(timeline, &run.names(), run.start_cursor()),
+                None => sentences(timeline, &run.names(), &setup.config().labels.reasons, run.start_cursor()),
             },
             broken_assumption: broken_assumptions(&sandbox.definition.read_value(), timeline)
                 .into_iter()

@@ -5,7 +5,9 @@ use faultline_course::Lesson;
 use faultline_course::runs::run_script;
 use faultline_course::sandbox::{Assumption, Breach, Sandbox};
 use faultline_model::{Figure, FigureKind, NodeId, Tone};
+use faultline_player::caption::sentences;
 use faultline_player::sandbox::{adapt, broken_assumptions};
+use faultline_scene::Names;
 use faultline_sim::{Action, Scenario, Timeline, system_verdict};
 
 use super::{adopt, load, requests, setup};
@@ -44,6 +46,12 @@ impl Demo {
 
     fn banner(&self) -> String {
         adopt(self.lesson.clone(), &self.timeline).staged_scene(&self.timeline).1.banner.unwrap().text
+    }
+
+    fn caption(&self) -> String {
+        let names = Names::new(&self.lesson.casting, &self.timeline.world().stage_view().nodes);
+        sentences(&self.timeline, &names, &self.lesson.labels_at(0).reasons, setup(&self.lesson).cursor())
+            .join(" ")
     }
 
     fn broken(&self) -> String {
@@ -136,6 +144,46 @@ fn an_isolated_leaders_entry_is_overwritten() {
 }
 
 #[test]
+fn the_caption_ignores_heartbeats() {
+    for wait in [0, 100, 5_000] {
+        let mut demo = Demo::new("raft");
+        demo.run(&format!("run {wait}ms"));
+        assert_eq!(demo.caption(), "");
+        demo.run("partition S1 | S2 S3 S4 S5");
+        for _ in 0..20 {
+            demo.run("run 20ms");
+            assert!(!demo.caption().contains("to every follower"), "{}", demo.caption());
+        }
+    }
+}
+
+#[test]
+fn the_caption_says_who_won_and_why() {
+    let mut demo = Demo::new("raft");
+    demo.run("crash S1; run until leader; run 500ms");
+    let caption = demo.caption();
+    let (winner, reason) = caption.split_once(" timed out first. ").expect(&caption);
+    demo.run(&format!("expect {winner}.role = leader"));
+    assert!(reason.contains("majority"), "{caption}");
+}
+
+#[test]
+fn the_caption_tells_of_an_overwrite_once_whenever_the_network_heals() {
+    for wait in (0..240).step_by(30) {
+        let mut demo = Demo::new("raft");
+        demo.run("partition S1 | S2 S3 S4 S5; run until 2 leader; run 20ms; invoke C1 write at S1 list=cake");
+        demo.tap();
+        demo.run(&format!("run {}ms; heal all; run 400ms; expect s1.overwritten = cake", 40 + wait));
+        assert_eq!(
+            demo.caption().matches("S1 deletes the conflicting entry").count(),
+            1,
+            "{}",
+            demo.caption()
+        );
+    }
+}
+
+#[test]
 fn figure_8_loses_a_committed_entry_only_without_its_rule() {
     let mut scenario = load("raft").scenario(3);
     let ending =
@@ -213,4 +261,28 @@ fn a_majority_that_is_back_up_breaks_no_assumption() {
     assert_eq!(broken_assumptions(&sandbox, &demo.timeline), ["down"]);
     demo.run("restart A1");
     assert!(broken_assumptions(&sandbox, &demo.timeline).is_empty());
+}
+
+#[test]
+fn a_number_breaks_an_assumption_only_if_it_is_unsafe() {
+    for (protocol, size, knobs, expected) in [
+        ("quorum-register", 3, &[("r", "1")][..], Some("quorums overlap")),
+        ("quorum-register", 3, &[("r", "1"), ("w", "3")], None),
+        ("quorum-register", 4, &[], Some("quorums overlap")),
+        ("quorum-register", 5, &[("w", "4")], None),
+        ("pbft", 5, &[("quorum", "3")], Some("share an honest server")),
+        ("pbft", 5, &[("quorum", "4")], None),
+        ("pbft", 7, &[], None),
+        ("oral-messages", 3, &[], Some("at least 4 nodes")),
+        ("remote-procedure-call", 2, &[("id-lifetime", "1s")], Some("ID lifetime")),
+        ("raft", 5, &[("clients", "4")], None),
+    ] {
+        let mut scenario = load(protocol).resize(&load(protocol).scenario(0), size);
+        scenario.overrides.extend(knobs.iter().map(|&(knob, value)| (knob.to_owned(), value.to_owned())));
+        let broken = Demo::of(&scenario).broken();
+        assert!(
+            expected.map_or(broken.is_empty(), |it| broken.contains(it)),
+            "{protocol} {knobs:?}: {broken}"
+        );
+    }
 }
