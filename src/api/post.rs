@@ -106,10 +106,13 @@ pub fn emit(name: &str, value: &JsValue) {
     }
 }
 
+/// Returns the window of the page that embeds this one, if any.
+pub fn host() -> Option<web_sys::Window> {
+    window().parent().ok()?.filter(|parent| *parent != window())
+}
+
 fn post_to_parent(payload: &JsValue) {
-    if let Ok(Some(parent)) = window().parent()
-        && parent != window()
-    {
-        let _ = parent.post_message(payload, "*");
+    if let Some(host) = host() {
+        let _ = host.post_message(payload, "*");
     }
 }

@@ -40,6 +40,10 @@ pub fn install(page: Page, api: &Object, initial: Option<LessonStatus>) {
         },
     );
     set_property(api, "on", &on.into_js_value());
+    let listeners = subscribers.clone();
+    let wants_events = move || {
+        post::host().is_some() || listeners.borrow().entries.iter().any(|(_, name, _)| name == "event")
+    };
     let emit = move |name: &str, value: &JsValue| {
         let callbacks: Vec<Function> = {
             let mut subscribers = subscribers.borrow_mut();
@@ -58,7 +62,8 @@ pub fn install(page: Page, api: &Object, initial: Option<LessonStatus>) {
         }
         post::emit(name, value);
     };
-    watch(page, initial, emit.clone());
+    watch_run(page, wants_events, emit.clone());
+    watch_progress(page, initial, emit.clone());
     let Some(height) = page.height else { return watch_height(emit) };
     effect(move |_| {
         let height = height.get();
@@ -105,16 +110,15 @@ struct ReportedProgress {
     score: f64,
 }
 
-/// Emits events as the session changes.
-fn watch(page: Page, initial: Option<LessonStatus>, emit: impl Fn(&str, &JsValue) + Clone + 'static) {
-    let emit_run_event = emit.clone();
+/// Emits `ready`, and then an `event` for each change to the run while anyone `wants_events`, since they're costly.
+fn watch_run(page: Page, wants_events: impl Fn() -> bool + 'static, emit: impl Fn(&str, &JsValue) + 'static) {
     effect(move |previous: Option<(bool, u64)>| {
         let (loaded, revision) = (page.run.is_loaded(), page.run.revision());
         let (was_loaded, previous_revision) = previous.unwrap_or_default();
         if loaded && !was_loaded {
-            emit_run_event("ready", &untrack(|| to_js(&page.view())).unwrap_or_default());
+            emit("ready", &untrack(|| to_js(&page.view())).unwrap_or_default());
         }
-        if loaded && revision != previous_revision {
+        if loaded && revision != previous_revision && wants_events() {
             let view = untrack(|| page.view());
             let because = view.because.clone().unwrap_or_default();
             let message = EventMessage {
@@ -123,10 +127,14 @@ fn watch(page: Page, initial: Option<LessonStatus>, emit: impl Fn(&str, &JsValue
                 text: because.text,
                 source: because.source,
             };
-            emit_run_event("event", &to_js(&message).unwrap_or_default());
+            emit("event", &to_js(&message).unwrap_or_default());
         }
         (loaded, revision)
     });
+}
+
+/// Emits events as the learner makes progress.
+fn watch_progress(page: Page, initial: Option<LessonStatus>, emit: impl Fn(&str, &JsValue) + 'static) {
     let record_store = RecordStore::from_url();
     let report_changes = move |previous: Option<ReportedProgress>, status: &LessonStatus| {
         let goals_met = status.goals.iter().filter(|goal| goal.met).map(|goal| goal.id.clone()).collect();

@@ -11,8 +11,7 @@ mod layout;
 use faultline_catalog as catalog;
 use faultline_course::moves::last_move;
 use faultline_course::sandbox::Sandbox as Definition;
-use faultline_course::{Lesson, Settings, plain_text};
-use faultline_player::prepare::prepare_setup;
+use faultline_course::{Lesson, plain_text};
 use faultline_player::sandbox::adapt;
 use faultline_player::{AttemptInput, Navigation, Player, RunId};
 use faultline_sim::{Scenario, Timeline};
@@ -108,20 +107,29 @@ impl Sandbox {
             None => adapt(&self.definition.read_value(), timeline.scenario()),
         };
         if let Some(lesson) = untrack(|| self.run.with_timeline(fit)) {
-            self.refitted.set(());
-            self.player.set_lesson(lesson);
+            self.refit(lesson);
             self.player.adopt(None);
         }
     }
 
-    /// Opens a run, paused, and keeps the current one for Undo.
+    fn refit(self, lesson: Lesson) {
+        self.refitted.set(());
+        self.player.set_lesson(lesson);
+    }
+
+    /// Opens a run, paused, and takes it over.
     fn open(self, timeline: Timeline) {
+        self.replace_run(timeline);
+        self.adopt();
+    }
+
+    /// Puts a run on the stage, and keeps the current one for Undo.
+    fn replace_run(self, timeline: Timeline) {
         let replaced = self.editor.open(timeline);
         self.previous.update(|previous| {
             previous.extend(replaced);
             previous.drain(..previous.len().saturating_sub(MAX_UNDO));
         });
-        self.adopt();
     }
 
     /// Starts a new run of `scenario`, which keeps playing if the old one was. Fails if the scenario is invalid.
@@ -131,10 +139,8 @@ impl Sandbox {
         if let Some(step) = self.step {
             self.open(step.replay_on(empty));
         } else {
-            let lesson = adapt(&self.definition.read_value(), scenario);
-            let run =
-                prepare_setup(&lesson, 0, &Settings::default()).map_err(|it| SessionError(it.to_string()))?;
-            self.open(run.timeline);
+            self.replace_run(empty);
+            self.refit(adapt(&self.definition.read_value(), scenario));
             self.player.send(Navigation::Enter);
         }
         self.playback.set_playing(was_playing && self.plays_by_itself());

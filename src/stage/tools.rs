@@ -43,12 +43,26 @@ pub struct ToolsState {
     pub(super) clocks: StoredValue<ClockUse>,
     /// Whether the URL hides or locks all interventions.
     is_locked: bool,
+    /// The tools that can't apply to the run's machines, each with its reason.
+    obstacles: Memo<Vec<(Tool, &'static str)>>,
     chosen: RwSignal<Option<Tool>>,
     form: RwSignal<Option<StripForm>>,
     /// The machine whose clock was last set or chosen.
     clock_owner: RwSignal<Option<NodeId>>,
     /// The position at which the run stopped to show a message, until it moves on.
     held_at: StoredValue<Option<u32>>,
+}
+
+fn watch_obstacles() -> Memo<Vec<(Tool, &'static str)>> {
+    let (run, setup) = (use_run(), use_stage_setup());
+    let membership = Memo::new(move |_| (run.scenario(), run.view().nodes.len()));
+    Memo::new(move |_| {
+        // Most events leave the links as they are.
+        membership.read();
+        let obstacle =
+            |tool: Tool| run.with_timeline(|it| tool.obstacle(it.world(), &setup.staging().casting))?;
+        untrack(|| Tool::ALL.into_iter().filter_map(|tool| Some((tool, obstacle(tool)?))).collect())
+    })
 }
 
 impl Tools {
@@ -64,6 +78,7 @@ impl Tools {
             effects: use_stage_effects(),
             clocks: StoredValue::new(clocks),
             is_locked: use_restrictions().disables(Feature::Faults),
+            obstacles: watch_obstacles(),
             chosen: RwSignal::new(None),
             form: RwSignal::new(None),
             clock_owner: RwSignal::new(None),
@@ -106,10 +121,7 @@ impl Tools {
         if self.is_locked || !config.allows(tool.verb()) {
             return Some(tr!("This fault is turned off on this page."));
         }
-        config.refusal.or_else(|| {
-            self.run
-                .with_timeline(|timeline| tool.obstacle(timeline.world(), &self.setup.staging().casting))?
-        })
+        config.refusal.or_else(|| Some(self.obstacles.read().iter().find(|(other, _)| *other == tool)?.1))
     }
 
     fn with_toolbox<T>(self, read: impl FnOnce(&Toolbox<'_>) -> T) -> Option<T> {
