@@ -9,6 +9,7 @@ use std::fmt;
 
 use faultline_model::{KnobKind, Observable, Scope};
 use faultline_sim::Scenario;
+use serde::{Deserialize, Serialize};
 
 pub use self::hazard::{FaultHistory, Hazard};
 use crate::{KnobInfo, ProtocolInfo};
@@ -32,6 +33,24 @@ impl fmt::Display for Goal {
     }
 }
 
+/// Two quorums that have to intersect.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Quorums {
+    /// The knobs that set their sizes. A size of 0 lets the protocol choose a safe one.
+    pub knobs: [String; 2],
+    /// Whether they have to share more than the `f` servers out of `3f + 1` that may lie.
+    pub is_byzantine: bool,
+}
+
+impl Quorums {
+    /// Returns `true` if any two such quorums among `nodes` servers intersect, given the `value` of each knob.
+    pub fn intersect(&self, nodes: u16, value: impl Fn(&str) -> Option<String>) -> bool {
+        let size = |knob: &String| value(knob)?.parse::<u16>().ok().filter(|size| *size > 0);
+        let liars = if self.is_byzantine { nodes.saturating_sub(1) / 3 } else { 0 };
+        self.knobs.iter().map(size).sum::<Option<u16>>().is_none_or(|total| total > nodes + liars)
+    }
+}
+
 /// A goal, and the assumptions under which the protocol meets it.
 #[derive(Clone, Debug)]
 pub struct Claim {
@@ -44,6 +63,7 @@ pub struct Claim {
     /// Faults that are excluded only if a condition holds when the goal fails: that an observable has the given
     /// value (`true`), or that it doesn't.
     pub excluded_if: Vec<(Hazard, Observable, bool)>,
+    pub quorums: Option<Quorums>,
     pub min_nodes: u16,
     pub max_nodes: u16,
     /// Whether the goal must be met even if crashed nodes stay down and cut links stay cut.
@@ -68,6 +88,7 @@ impl Claim {
             knobs,
             conditional: vec![],
             excluded_if: vec![],
+            quorums: None,
             min_nodes: 1,
             max_nodes: u16::MAX,
             despite_permanent_faults: false,
@@ -76,14 +97,17 @@ impl Claim {
     }
 
     fn assume(&mut self, assumption: &'static str, info: &ProtocolInfo) {
-        let setting = |text: &'static str| {
-            let (knob, values) = text.split_once(" = ").expect("`knob = value`");
+        let known = |knob: &'static str| {
             assert!(
                 info.knobs.iter().any(|entry| entry.knob.name == knob),
                 "{} has no knob `{knob}`",
                 info.slug
             );
-            (knob, values)
+            knob
+        };
+        let setting = |text: &'static str| {
+            let (knob, values) = text.split_once(" = ").expect("`knob = value`");
+            (known(knob), values)
         };
         let fault = assumption.strip_prefix("no ");
         if let Some((fault, condition)) = fault.and_then(|fault| fault.split_once(" if ")) {
@@ -101,6 +125,10 @@ impl Claim {
             self.min_nodes = count.parse().expect("a number of nodes");
         } else if let Some(count) = assumption.strip_prefix("nodes <= ") {
             self.max_nodes = count.parse().expect("a number of nodes");
+        } else if let Some((sum, bound @ ("nodes" | "nodes + f"))) = assumption.split_once(" > ") {
+            let (first, second) = sum.split_once(" + ").expect("`knob + knob`");
+            let knobs = [first, second].map(|knob| known(knob).to_owned());
+            self.quorums = Some(Quorums { knobs, is_byzantine: bound != "nodes" });
         } else if let Some((required, condition)) = assumption.split_once(" if ") {
             self.conditional.push([required, condition].map(setting));
         } else {
@@ -135,10 +163,10 @@ impl Claim {
             let setting = scenario.overrides.iter().find(|(name, _)| name == knob.knob.name);
             setting.map_or(&knob.default, |(_, value)| value).clone()
         };
-        let has_setting = |(name, expected)| {
-            info.knobs.iter().any(|knob| knob.knob.name == name && value(knob) == expected)
-        };
+        let value_of = |name: &str| info.knobs.iter().find(|knob| knob.knob.name == name).map(value);
+        let has_setting = |(name, expected)| value_of(name).is_some_and(|value| value == expected);
         (self.min_nodes..=self.max_nodes).contains(&scenario.nodes)
+            && self.quorums.iter().all(|quorums| quorums.intersect(scenario.nodes, value_of))
             && info.knobs.iter().all(|knob| self.allows(knob, &value(knob)))
             && self
                 .conditional

@@ -53,6 +53,11 @@ static REGISTERED: OnceLock<Entry> = OnceLock::new();
 /// The maximum number of servers in a run.
 pub const MAX_NODES: u16 = 1_024;
 
+/// The protocols in which every server sends to every other. A single round among hundreds of them would freeze the page.
+const ALL_TO_ALL: [&str; 7] =
+    ["ben-or", "causal-broadcast", "nakamoto", "oral-messages", "pbft", "snapshot", "zookeeper"];
+const MAX_ALL_TO_ALL_NODES: u16 = 25;
+
 type FetchFn = fn() -> ChunkFuture<&'static ProtocolFns>;
 
 /// A protocol in the catalog.
@@ -96,9 +101,9 @@ pub enum ScenarioError {
         /// The valid slugs, separated by commas.
         known: String,
     },
-    /// The number of servers exceeds [`MAX_NODES`].
-    #[error("cannot simulate {0} servers; expected a number from 1 to {MAX_NODES}")]
-    TooManyNodes(u16),
+    /// The number of servers exceeds [`max_nodes`].
+    #[error("cannot simulate {nodes} servers; expected a number from 1 to {max}")]
+    TooManyNodes { nodes: u16, max: u16 },
     /// The protocol's chunk is not loaded, because [`fetch`] failed or was never called.
     #[error("failed to load the protocol `{0}`; check your connection and try again")]
     NotLoaded(&'static str),
@@ -151,9 +156,15 @@ pub fn cast(scenario: &Scenario) -> Result<Cast, ScenarioError> {
     Ok((functions_for(scenario)?.cast)(scenario)?)
 }
 
+/// Returns the maximum number of servers in a run of a protocol.
+pub fn max_nodes(slug: &str) -> u16 {
+    if ALL_TO_ALL.contains(&slug) { MAX_ALL_TO_ALL_NODES } else { MAX_NODES }
+}
+
 fn functions_for(scenario: &Scenario) -> Result<&'static ProtocolFns, ScenarioError> {
     let functions = find(&scenario.protocol)?.functions()?;
-    if scenario.nodes > MAX_NODES { Err(ScenarioError::TooManyNodes(scenario.nodes)) } else { Ok(functions) }
+    let (nodes, max) = (scenario.nodes, max_nodes(&scenario.protocol));
+    if nodes > max { Err(ScenarioError::TooManyNodes { nodes, max }) } else { Ok(functions) }
 }
 
 /// Returns a protocol's static metadata, including its rules.

@@ -28,13 +28,17 @@ pub struct Sandbox {
     pub offsets: Vec<i64>,
     /// Whether the time of day matters more to the protocol than the rate of a clock.
     pub skews_offset: bool,
-    /// The numbers of servers to choose from, in ascending order. Empty if the number is fixed.
+    /// The sizes to choose from, in ascending order. Empty if the size is fixed.
     pub sizes: Vec<u16>,
+    /// The singular and the plural of the noun that the size counts, such as "acceptor".
+    pub counts: [String; 2],
+    /// The knob that is the size, and its default value. Without one, the size is the number of servers.
+    pub size_knob: Option<(String, u16)>,
     /// The figures of the side panel, with their titles.
     pub figures: Vec<(String, FigureKind)>,
     /// The starting points, of which there is at least one. The first is the default, and has the dares.
     pub situations: Vec<Lesson>,
-    /// Versions of the default situation for other numbers of servers, which need their own names, requests or text.
+    /// Versions of the default situation for other sizes, which need their own names, requests or text.
     pub resized: Vec<Lesson>,
     /// Runs with a rule turned off that stop shortly before a violation, for failures that are too deep for the model
     /// checker to reach from the start.
@@ -60,24 +64,45 @@ impl Sandbox {
         self.situations.iter().position(|it| it.slug == slug && it.protocol == scenario.protocol)
     }
 
-    /// Returns the version of the default situation that is written for `nodes` servers, or else for the next fewer.
-    pub fn default_for(&self, nodes: u16) -> &Lesson {
-        let default = &self.situations[0];
-        let versions = self.resized.iter().chain([default]);
-        versions.filter(|it| it.nodes <= nodes).max_by_key(|it| it.nodes).unwrap_or(default)
+    /// Returns the number that − and + change.
+    pub fn size_of(&self, scenario: &Scenario) -> u16 {
+        let Some((knob, default)) = &self.size_knob else { return server_count(scenario) };
+        let setting = scenario.overrides.iter().rfind(|(name, _)| name == knob);
+        setting.and_then(|(_, value)| value.parse().ok()).unwrap_or(*default)
     }
 
-    /// Returns the default situation with `nodes` servers, and with the knobs that the learner has changed in `scenario`.
+    /// Changes the size of `scenario`, and nothing else.
+    pub(crate) fn with_size(&self, mut scenario: Scenario, size: u16) -> Scenario {
+        match &self.size_knob {
+            None => scenario.nodes = size,
+            Some(_) if self.size_of(&scenario) == size => {}
+            Some((knob, _)) => {
+                scenario.overrides.retain(|(name, _)| name != knob);
+                scenario.overrides.push((knob.clone(), size.to_string()));
+            }
+        }
+        scenario
+    }
+
+    /// Returns the version of the default situation that is written for `size`, or else for the next smaller one.
+    pub fn default_for(&self, size: u16) -> &Lesson {
+        let default = &self.situations[0];
+        let versions = self.resized.iter().chain([default]);
+        let size_of = |lesson: &&Lesson| self.size_of(&lesson.scenario(&Settings::default()));
+        versions.filter(|it| size_of(it) <= size).max_by_key(size_of).unwrap_or(default)
+    }
+
+    /// Returns the default situation at another size, and with the knobs that the learner has changed in `scenario`.
     /// The other situations are scripted for their own size. A run that started from none keeps its own settings.
-    pub fn resize(&self, scenario: &Scenario, nodes: u16) -> Scenario {
+    pub fn resize(&self, scenario: &Scenario, size: u16) -> Scenario {
         let [old, new] =
-            [scenario.nodes, nodes].map(|it| self.default_for(it).scenario(&Settings::default()));
+            [self.size_of(scenario), size].map(|it| self.default_for(it).scenario(&Settings::default()));
         let situation = self.situation_of(scenario);
         if let Some(index @ 1..) = situation {
-            let (authored, mut resized) = (self.scenario(index), Scenario { nodes, ..new });
+            let (authored, mut resized) = (self.scenario(index), new);
             let changes = scenario.overrides.iter().filter(|it| !authored.overrides.contains(it));
             resized.overrides.extend(changes.cloned());
-            return resized;
+            return self.with_size(resized, size);
         }
         let mut overrides = scenario.overrides.clone();
         overrides.retain(|it| new.overrides.contains(it) || !old.overrides.contains(it));
@@ -86,7 +111,15 @@ impl Sandbox {
                 overrides.push(setting);
             }
         }
-        Scenario { nodes, overrides, ..scenario.clone() }
+        self.with_size(Scenario { overrides, ..scenario.clone() }, size)
+    }
+}
+
+/// Returns a scenario's number of servers, even if it leaves that to the protocol.
+pub fn server_count(scenario: &Scenario) -> u16 {
+    match scenario.nodes {
+        0 => faultline_catalog::metadata(&scenario.protocol).map_or(0, |it| it.default_servers as u16),
+        nodes => nodes,
     }
 }
 

@@ -22,6 +22,12 @@ pub fn default_scenario(info: &ProtocolInfo) -> Scenario {
     Scenario { protocol: info.slug.to_owned(), nodes: info.nodes as u16, seed: 42, ..Scenario::default() }
 }
 
+/// Returns the largest number of servers that Settings accepts for a protocol.
+pub fn max_servers(protocol: &str) -> u16 {
+    const MAX_ON_STAGE: u16 = 200;
+    catalog::max_nodes(protocol).min(MAX_ON_STAGE)
+}
+
 /// Returns the playground in which to play `scenario`.
 ///
 /// With only another seed, that's the situation that it names. With other knobs or another size, it has no dares. If
@@ -29,12 +35,14 @@ pub fn default_scenario(info: &ProtocolInfo) -> Scenario {
 /// look and requests.
 pub fn adapt(sandbox: &Sandbox, scenario: &Scenario) -> Lesson {
     // Only the default situation is written for every size.
-    let fits = |index: usize| sandbox.situations[index].nodes == scenario.nodes;
+    let size = sandbox.size_of(scenario);
+    let fits = |index: usize| sandbox.size_of(&sandbox.scenario(index)) == size;
     let situation = sandbox.situation_of(scenario).map(|index| if fits(index) { index } else { 0 });
     let index = situation.unwrap_or(0);
-    let authored = if index == 0 { sandbox.default_for(scenario.nodes) } else { &sandbox.situations[index] };
+    let authored = if index == 0 { sandbox.default_for(size) } else { &sandbox.situations[index] };
     let mut lesson = fit(authored, scenario);
-    let is_variant = !fits(index) || !lesson.changed_knobs(authored).is_empty();
+    let is_resized = !fits(index) || scenario.nodes != authored.nodes;
+    let is_variant = is_resized || !lesson.changed_knobs(authored).is_empty();
     let is_as_authored = !is_variant && lesson.seed == authored.seed;
     let has_setup = situation.is_some() && (is_as_authored || setup(&lesson).is_some());
     if !has_setup {

@@ -1,6 +1,5 @@
 //! The sandbox's header: the situation, the number of servers, the dares, and the ways to start over and to leave.
 
-use faultline_catalog as catalog;
 use faultline_course::Lesson;
 use faultline_player::{AttemptInput, PlaygroundInput};
 
@@ -138,7 +137,7 @@ fn situations(sandbox: Sandbox) -> View {
     }
 }
 
-/// Renders the number of servers between − and +, if it can vary.
+/// Renders the number of servers, peers or clients between − and +, if it can vary.
 fn size(sandbox: Sandbox) -> Option<View> {
     let restrictions = use_restrictions();
     let is_hidden = [Feature::Faults, Feature::Details].iter().any(|it| restrictions.hidden.contains(it));
@@ -146,24 +145,23 @@ fn size(sandbox: Sandbox) -> Option<View> {
         return None;
     }
     let is_locked = !sandbox.is_editable() || restrictions.disables(Feature::Details);
-    let count = Memo::new(move |_| match sandbox.scenario.read().nodes {
-        0 => catalog::describe(&sandbox.scenario.read().protocol).map_or(0, |it| it.nodes as u16),
-        nodes => nodes,
-    });
-    let button = |label: &'static str, sign: &'static str, pick: fn(&[u16], u16) -> Option<&u16>| {
+    let count = Memo::new(move |_| sandbox.definition.read_value().size_of(&sandbox.scenario.read()));
+    let noun = move |is_plural: bool| sandbox.definition.read_value().counts[usize::from(is_plural)].clone();
+    let text = move || format!("{} {}", count.get(), noun(count.get() != 1));
+    let button = |label: String, sign: &'static str, pick: fn(&[u16], u16) -> Option<&u16>| {
         let target = move || pick(&sandbox.definition.read_value().sizes, count.get()).copied();
         let resize = move |_| {
             let Some(nodes) = target() else { return };
             let scenario = sandbox.definition.read_value().resize(&sandbox.scenario.get(), nodes);
             match keeping_network(sandbox.run, sandbox.editor, None, || sandbox.restart(&scenario)) {
-                Ok(()) => announce(trn!("{n} server", "{n} servers", count.get())),
+                Ok(()) => announce(text()),
                 Err(error) => notify(Severity::Warning, error.0),
             }
         };
         // At the end of the range, the button keeps the focus.
         view! {
             <button
-                type="button" class="btn square" aria-label=label title=label disabled=is_locked
+                type="button" class="btn square" aria-label=label.clone() title=label disabled=is_locked
                 aria-disabled=move || target().is_none().then_some("true") on:click=resize
             >
                 {sign}
@@ -172,11 +170,11 @@ fn size(sandbox: Sandbox) -> Option<View> {
     };
     Some(view! {
         <div class="sandbox-size">
-            {button(tr!("Fewer servers"), "−", |sizes, count| sizes.iter().rfind(|size| **size < count))}
+            {button(tr!("Fewer {nodes}", nodes = noun(true)), "−", |sizes, count| sizes.iter().rfind(|size| **size < count))}
             <b data-count=move || count.get().to_string()>
-                <span class="word">{move || trn!("{n} server", "{n} servers", count.get())}</span>
+                <span class="word">{text}</span>
             </b>
-            {button(tr!("More servers"), "+", |sizes, count| sizes.iter().find(|size| **size > count))}
+            {button(tr!("More {nodes}", nodes = noun(true)), "+", |sizes, count| sizes.iter().find(|size| **size > count))}
         </div>
     })
 }

@@ -2,6 +2,7 @@
 
 use faultline_catalog::KnobInfo;
 use faultline_model::{Kind, KnobKind};
+use faultline_player::sandbox::max_servers;
 use faultline_sim::Scenario;
 
 use super::{Restart, Settings, is_system};
@@ -222,14 +223,15 @@ fn nodes_field(settings: Settings) -> View {
         0 => untrack(|| settings.run.cast()).of_kind(Kind::Server).count().to_string(),
         nodes => nodes.to_string(),
     });
+    let max = move || max_servers(&settings.protocol.read());
     let on_change = move |text: String| {
         let outcome = match text.trim().parse::<u16>() {
-            Ok(nodes) if (1..=200).contains(&nodes) => {
+            Ok(nodes) if (1..=max()).contains(&nodes) => {
                 settings.change(&trn!("{n} server", "{n} servers", nodes), None, |scenario| {
                     scenario.nodes = nodes
                 })
             }
-            _ => Err(tr!("Enter a whole number from 1 to 200.").to_owned()),
+            _ => Err(tr!("Enter a whole number from 1 to {max}.", max = max())),
         };
         error.set(outcome.err().unwrap_or_default());
     };
@@ -241,7 +243,7 @@ fn nodes_field(settings: Settings) -> View {
                 class="input"
                 type="number"
                 min="1"
-                max="200"
+                max=move || max().to_string()
                 prop:value=nodes
                 on:change=move |event| on_change(event_target_value(&event))
             />

@@ -92,20 +92,34 @@ impl BlockContext<'_> {
             protocol: default.protocol,
             clocks: form.clocks,
             offsets: offsets.into_iter().find(|it| !it.is_empty()).unwrap_or_default(),
-            skews_offset: spec.reads_time_of_day,
+            skews_offset: spec.reads_time_of_day && !form.skews_rate,
             sizes: form.sizes,
+            counts: form.counts.unwrap_or(["server", "servers"].map(str::to_owned)),
+            size_knob: form.size_knob.map(|name| self.size_knob(name, spec)).transpose()?,
             situations,
             setup_length: setup.interventions().len(),
             resized: vec![],
         };
         for size in form.resized {
-            let mut lesson =
-                self.default_situation(sandbox.default_for(size.nodes).clone(), &mut size.into());
+            let mut base = sandbox.default_for(size.nodes).clone();
+            base.set_scenario(&sandbox.with_size(base.scenario(&Settings::default()), size.nodes));
+            let mut lesson = self.default_situation(base, &mut size.into());
             lesson.set.retain(|setting| !setting.value.is_empty());
             lesson.steps[0].goals.clear();
             sandbox.resized.push(lesson);
         }
         Ok(sandbox)
+    }
+
+    /// Pairs the name of a knob with its default value, which has to be a count.
+    fn size_knob(&self, name: String, spec: &Spec) -> CompileResult<(String, u16)> {
+        let knob = spec.info.knobs.iter().find(|it| it.knob.name == name);
+        match knob.and_then(|it| it.default.parse().ok()) {
+            Some(default) => Ok((name, default)),
+            None => {
+                Diagnostic::err(self.span_of_key("sandbox"), format!("`{name}` is not a knob with a count"))
+            }
+        }
     }
 
     /// Returns the lines of a protocol's rule card that have the given IDs.

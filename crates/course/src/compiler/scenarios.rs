@@ -101,7 +101,7 @@ pub(super) fn without_invalid_knobs(mut scenario: Scenario) -> (Scenario, Vec<Sc
 fn invalid_key(error: &ScenarioError) -> &str {
     match error {
         ScenarioError::UnknownProtocol { .. } | ScenarioError::NotLoaded(_) => "protocol",
-        ScenarioError::TooManyNodes(_) => "nodes",
+        ScenarioError::TooManyNodes { .. } => "nodes",
         ScenarioError::Knob(KnobError::Unknown { name, .. } | KnobError::InvalidValue { name, .. }) => name,
     }
 }

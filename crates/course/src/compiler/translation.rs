@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::BufWriter;
 
 use faultline_model::text::normalize;
+use faultline_scene::Part;
 use polib::catalog::Catalog;
 use polib::message::{CatalogMessageMutView, Message, MessageView};
 use polib::metadata::CatalogMetadata;
@@ -24,7 +25,7 @@ use crate::lesson::{
 };
 use crate::prose::{Block, Inline};
 use crate::sandbox::Sandbox;
-use crate::{DesignTask, Labels, glossary};
+use crate::{DesignTask, Labels, Settings, glossary};
 
 /// The `msgctxt` of value entries.
 const VALUE_CONTEXT: &str = "value";
@@ -141,14 +142,27 @@ impl Translation {
     pub fn apply_to_sandbox(&self, sandbox: &Sandbox) -> (Sandbox, Vec<TranslationProblem>) {
         let (mut translator, mut sandbox) = (Translator::new(self), sandbox.clone());
         translator.text(&mut sandbox.clocks);
+        sandbox.counts.iter_mut().for_each(|noun| translator.text(noun));
         sandbox.figures.iter_mut().for_each(|(title, _)| translator.text(title));
         sandbox.assumptions.iter_mut().for_each(|assumption| translator.text(&mut assumption.text));
         for situation in sandbox.situations.iter_mut().chain(&mut sandbox.resized) {
             *situation = translator.replace_values(situation);
             translator.lesson(situation);
+            self.name_nodes(situation);
             situation.lang.clone_from(&self.language);
         }
         (sandbox, translator.problems)
+    }
+
+    /// Applies the text entries to the names that the protocol gives its nodes, which appear nowhere in the lesson.
+    fn name_nodes(&self, lesson: &mut Lesson) {
+        let cast = faultline_catalog::cast(&lesson.scenario(&Settings::default())).unwrap_or_default();
+        for (_, member) in cast.iter() {
+            let name = self.texts.get(&member.name).cloned();
+            if name.is_some() && lesson.casting.part_of(&member.name, member.role).name.is_none() {
+                lesson.casting.parts.push((member.name.clone(), Part { name, ..Part::default() }));
+            }
+        }
     }
 
     /// Adds the entries of `other`, which take precedence.

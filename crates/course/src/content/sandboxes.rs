@@ -1,6 +1,7 @@
 //! Loads the protocols' sandboxes and their translations.
 
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use faultline_catalog::claims::Spec;
@@ -35,25 +36,27 @@ impl SandboxSource {
         Some(sandbox.map(|sandbox| SandboxSource { sandbox, slugs }))
     }
 
-    /// Returns the sandbox in each language that its playground has among `files`. The text that the playground lacks
-    /// comes from `content/sandboxes.<language>.po`.
+    /// Returns the sandbox in each language of `files` that has a translation of its playground, or else
+    /// `content/sandboxes.<language>.po`. That file has the text that the playgrounds lack.
     pub fn translate(
         &self,
         files: &[LessonFile],
     ) -> Result<Vec<(Sandbox, Vec<TranslationProblem>)>, CompileError> {
-        let translate = |file: &LessonFile| {
-            let language = file.language().unwrap_or_default();
+        let mut versions = vec![];
+        for language in BTreeSet::from_iter(files.iter().filter_map(LessonFile::language)) {
             let path = format!("{CONTENT_DIR}/sandboxes.{language}.po");
-            let shared = LessonFile { text: read_repository_file(&path), path };
-            let mut translation = if shared.text.is_empty() {
-                Translation::new(language)
-            } else {
-                shared.parse_translation()?
+            let shared =
+                Some(LessonFile { text: read_repository_file(&path), path }).filter(|it| !it.text.is_empty());
+            let is_own = |file: &&LessonFile| {
+                file.language() == Some(language) && self.slugs.iter().any(|slug| slug == file.slug())
             };
-            translation.extend(file.parse_translation()?);
-            Ok(translation.apply_to_sandbox(&self.sandbox))
-        };
-        files.iter().filter(|file| self.slugs.iter().any(|slug| slug == file.slug())).map(translate).collect()
+            let mut translation = None;
+            for file in shared.iter().chain(files.iter().filter(is_own)) {
+                translation.get_or_insert(Translation::new(language)).extend(file.parse_translation()?);
+            }
+            versions.extend(translation.map(|it| it.apply_to_sandbox(&self.sandbox)));
+        }
+        Ok(versions)
     }
 }
 

@@ -1,7 +1,7 @@
 //! A protocol's assumptions in plain words, derived from the claims that its fault-injection tests check.
 
 use faultline_catalog::KnobInfo;
-use faultline_catalog::claims::{Claim, Goal, Hazard, Spec};
+use faultline_catalog::claims::{Claim, Goal, Hazard, Quorums, Spec};
 use faultline_model::KnobKind;
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +11,7 @@ use crate::Lesson;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Assumption {
     pub breach: Breach,
-    /// The sentence that says that it's broken. `{name}` is replaced with the node, the operation or the knob.
+    /// The sentence that says that it's broken. `{name}` is replaced with the node, the operation, the knob or the number.
     pub text: String,
     /// The English sentence of the first property that depends on it. Empty if they all do, or only progress does.
     pub guarantee: String,
@@ -23,6 +23,10 @@ pub enum Breach {
     Fault(Hazard),
     /// A knob has none of these values.
     Knob(String, Vec<String>),
+    /// These quorums are too small to intersect.
+    Quorums(Quorums),
+    /// There are fewer servers than this.
+    FewerNodes(u16),
 }
 
 impl Assumption {
@@ -44,7 +48,7 @@ impl Assumption {
                 }
                 let is_specific = match &breach {
                     Breach::Fault(hazard) => spec.claims.iter().any(|other| !other.excluded.contains(hazard)),
-                    Breach::Knob(..) => false,
+                    Breach::Knob(..) | Breach::Quorums(_) | Breach::FewerNodes(_) => false,
                 };
                 let guarantee = property.filter(|_| is_specific).map_or("", |it| it.sentence).to_owned();
                 assumptions.push(Assumption { breach, text: text.to_owned(), guarantee });
@@ -73,14 +77,16 @@ fn starts_within(claim: &Claim, knob: &KnobInfo, default: &Lesson) -> bool {
 }
 
 fn breaches(claim: &Claim, spec: &Spec, default: &Lesson) -> Vec<(Breach, &'static str)> {
+    let is_safety = matches!(claim.goal, Goal::Safety(_));
     let of_knob = |knob: &KnobInfo| {
         let allowed = claim.knobs.get(knob.knob.name).filter(|_| starts_within(claim, knob, default))?;
+        let is_quorum = claim.quorums.iter().flat_map(|it| &it.knobs).any(|name| name == knob.knob.name);
+        // Any other numbers that a claim lists are only those that the tests try.
+        let is_required = is_safety && allowed.len() == 1 && !is_quorum;
+        let is_choice = matches!(knob.knob.kind, KnobKind::Flag | KnobKind::Choice { .. });
         let text = match knob.knob.kind {
-            KnobKind::Rule { .. } => "The protocol relies on the rule “{name}”, which is turned off.",
-            KnobKind::Flag | KnobKind::Choice { .. } => {
-                "The protocol’s guarantees assume another setting of “{name}”."
-            }
-            // The numbers that a claim lists are only those that the tests try.
+            KnobKind::Rule { .. } => "The rule “{name}” is turned off.",
+            _ if is_choice || is_required => "The protocol’s guarantees assume another setting of “{name}”.",
             _ => return None,
         };
         Some((
@@ -97,7 +103,18 @@ fn breaches(claim: &Claim, spec: &Spec, default: &Lesson) -> Vec<(Breach, &'stat
         .iter()
         .filter(is_exact)
         .filter_map(|hazard| Some((Breach::Fault(hazard.clone()), describe(hazard)?)));
-    spec.info.knobs.iter().filter_map(of_knob).chain(faults).collect()
+    let quorums = claim.quorums.clone().map(|quorums| {
+        let text = match quorums.is_byzantine {
+            true => "This run breaks the assumption that any two quorums share an honest server.",
+            false => "This run breaks the assumption that read and write quorums overlap.",
+        };
+        (Breach::Quorums(quorums), text)
+    });
+    let size = (is_safety && claim.min_nodes > 1).then_some((
+        Breach::FewerNodes(claim.min_nodes),
+        "This run breaks the assumption that there are at least {name} nodes.",
+    ));
+    spec.info.knobs.iter().filter_map(of_knob).chain(quorums).chain(size).chain(faults).collect()
 }
 
 /// Returns the sentence for a hazard, or `None` if it only bounds the tests.

@@ -2,7 +2,7 @@
 
 use faultline_catalog::claims::{FaultHistory, Hazard};
 use faultline_catalog::{self as catalog, KnobInfo};
-use faultline_course::sandbox::{Assumption, Breach, Sandbox};
+use faultline_course::sandbox::{Assumption, Breach, Sandbox, server_count};
 use faultline_i18n::{tr, translate};
 use faultline_model::{Environment, Params, Probability};
 use faultline_sim::{Action, Timeline};
@@ -16,6 +16,7 @@ pub fn broken_assumptions(sandbox: &Sandbox, timeline: &Timeline) -> Vec<String>
         return vec![];
     }
     let faults = faults(sandbox, timeline);
+    let nodes = server_count(timeline.scenario());
     let describe = |Assumption { breach, text, guarantee }: &Assumption| {
         let text = match breach {
             Breach::Fault(hazard) => text.replace("{name}", &faults.iter().find(|it| it.0 == *hazard)?.1),
@@ -23,6 +24,11 @@ pub fn broken_assumptions(sandbox: &Sandbox, timeline: &Timeline) -> Vec<String>
                 timeline.world().knob(knob).filter(|value| !allowed.contains(value))?;
                 text.replace("{name}", translate(&KnobInfo::title(knob)))
             }
+            Breach::Quorums(quorums) if !quorums.intersect(nodes, |it| timeline.world().knob(it)) => {
+                text.clone()
+            }
+            Breach::FewerNodes(min) if nodes < *min => text.replace("{name}", &min.to_string()),
+            Breach::Quorums(_) | Breach::FewerNodes(_) => return None,
         };
         Some(match translate(guarantee) {
             _ if guarantee.is_empty() => text,

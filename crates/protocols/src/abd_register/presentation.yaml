@@ -49,6 +49,7 @@ rules:
     - { id: count, text: "Count each replica once, and only its reply to this phase of this operation", safety: true }
 sandbox:
   clocks: Versions are counters, not times. Clocks only decide when a client retries.
+  counts: [replica, replicas]
   sizes: [3, 4, 5]
   figures: { Operations: lanes }
   about: Ana keeps raising a score. A reader takes the newest value from a majority, and writes it back before returning it.

@@ -81,6 +81,7 @@ rules:
 sandbox:
   clocks: "Clocks are used for nothing: nonces, not timestamps, show that a message is fresh."
   figures: { Messages: letters }
+  words: { roles: { attacker: attacker } }
   situations:
     - { title: Eve in the middle, dare: caught, until: invoke Eve send Ana }
     - { title: An order to replay, dare: renumber, until: invoke Eve renumber }

@@ -32,6 +32,16 @@ sandbox:
   clocks: Clocks only time the failures and repairs in this model, and measure the uptime.
   figures: { Services: graph }
   about: A shop needs three services, and each needs one of its two machines. Tap a fuse to blow it.
+  counts: [service, services]
+  sizes: [2, 3, 4]
+  resized:
+    - nodes: 2
+      about: A shop needs all of its services, and each needs one of its two machines. Tap a fuse to blow it.
+      set: { name-S3: "", racks: AC|BD }
+    - nodes: 4
+      about: A shop needs all of its services, and each needs one of its two machines. Tap a fuse to blow it.
+      set: { name-S4: Email, racks: AC|BD|DF|CE }
+      cast: { Email: { drawing: server, color: amber } }
   situations:
     - { title: A blown fuse, dare: half-down }
     - { title: A power cut during a repair, dare: bad-timing }

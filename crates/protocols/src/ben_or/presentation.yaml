@@ -19,6 +19,7 @@ rules:
 sandbox:
   clocks: "Clocks are used for nothing: Ben-Or has no timeouts, and a round ends when enough messages have arrived."
   about: Three servers must agree on 0 or 1, but every round ties. Break the tie with a pause, or with a coin in Settings.
+  counts: [process, processes]
   sizes: [3, 4, 5]
   resized:
     - nodes: 4

@@ -35,6 +35,7 @@ sandbox:
   figures: { Pieces: logs }
   about: Peers download a file’s four pieces from the seed and from each other. Can they finish without the seed?
   words: { messages: { Begin: "", Bitfield: "", Cancel: "", Handshake: "", Have: "" } }
+  counts: [peer, peers]
   sizes: [3, 4, 5]
   situations:
     - { title: The seed goes offline, dare: no-seed, until: run until peers }

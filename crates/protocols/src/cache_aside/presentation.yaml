@@ -55,6 +55,18 @@ sandbox:
   figures: { Copies: logs }
   about: The app reads a score from the cache, and refills it after a miss. Change the score, and drop the Delete.
   cast: { cache: { shows: [score] }, database: { shows: [score] } }
+  counts: [app, apps]
+  sizes: [1, 2]
+  resized:
+    - nodes: 2
+      set: { name-S2: Web }
+      cast: { Web: { name: Web, color: pink } }
+      layout: { map: { wide: ["App Cache Web", "App Database Web"], tall: ["App Web", "Cache Database"] } }
+      before: |
+        invoke Database write 1–0
+        run 1s
+        workload closed 1 think 1500ms timeout 12s clients App,Web read 100%
+        run until cache.value = 1–0
   situations:
     - { title: A stale score in the cache, dare: poison }
     - { title: A lost Delete, dare: beat-the-leases, until: run 3s }

@@ -15,6 +15,7 @@ rules:
 sandbox:
   clocks: "Clocks are used for nothing: each message counts what its sender had seen, so the time makes no difference."
   about: A phone holds back a message until it has shown everything that its sender had seen. Drop one of Cleo’s questions.
+  counts: [process, processes]
   sizes: [3, 4]
   resized:
     - nodes: 4

@@ -35,6 +35,11 @@ sandbox:
   about: The laptop keeps asking for the time. Skew either clock, and wait for the next answer.
   requests:
     - { id: sync, by: Laptop, label: Sync, run: sync }
+  counts: [machine, machines]
+  sizes: [2, 3, 4]
+  resized:
+    - { nodes: 3, set: { name-C2: PC }, cast: { PC: { color: pink } }, layout: { tiers: [[Laptop, PC], [Server]] } }
+    - { nodes: 4, set: { name-C3: Mac }, cast: { Mac: { color: amber } }, layout: { map: { wide: [Laptop PC Mac, ". Server ."] } } }
   situations:
     - { title: Unequal delays, dare: fool-it }
     - { title: A late answer, dare: backward }

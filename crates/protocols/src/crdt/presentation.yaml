@@ -60,6 +60,7 @@ sandbox:
   clocks: Merging never looks at the time. Clocks only decide when to resend.
   figures: { Copies: logs }
   about: Each phone edits its own copy of a list, and merges what the other sends. Partition them, edit, and heal.
+  counts: [replica, replicas]
   sizes: [2, 3]
   resized:
     - nodes: 3

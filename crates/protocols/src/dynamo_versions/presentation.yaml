@@ -48,6 +48,7 @@ sandbox:
   requests:
     - { id: ana-adds, by: Ana, label: Add item, run: add $ at Oslo, values: [milk, tea, eggs] }
     - { id: bo-adds, by: Bo, label: Add item, run: add $ at Rome, values: [rice, jam, bread] }
+  counts: [replica, replicas]
   sizes: [2, 3, 4]
   resized:
     - { nodes: 3, set: { name-Sz: Lima }, cast: { Lima: { color: teal } } }

@@ -27,6 +27,11 @@ sandbox:
   clocks: Clocks pace the heartbeats and time the silence, so a slow sender or a fast monitor can raise a false alarm.
   figures: { Heartbeats: pulses }
   about: Each heartbeat refills a bar, and an empty bar raises an alarm. Can the monitor tell a pause from a crash?
+  counts: [machine, machines]
+  sizes: [2, 3, 4]
+  resized:
+    - { nodes: 2, set: { name-WAN: "" }, layout: { tiers: [[A], [Monitor]] } }
+    - { nodes: 4, set: { name-Flaky: C }, cast: { C: { color: amber } }, layout: { map: { wide: [A Monitor, B Monitor, C Monitor] } } }
   situations:
     - { title: A false alarm, dare: frame }
     - { title: An unnoticed crash, dare: hide, until: run }

@@ -14,6 +14,7 @@ sandbox:
   about: Ana keeps searching for a song. She asks her neighbors, who ask theirs, until the question runs out of hops.
   requests:
     - { id: search, by: Ana, label: Search, run: search 5 }
+  counts: [peer, peers]
   sizes: [18, 24, 30]
   situations:
     - { title: Enough hops to reach Bo, dare: find-it }

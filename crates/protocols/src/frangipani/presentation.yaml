@@ -92,6 +92,19 @@ sandbox:
   clocks: Locks are leases, so a laptop whose clock is slower than the lock server’s can trust its cache for too long.
   figures: { Files: locks }
   about: Bo keeps reading an essay on a shared disk. Move it on Ana’s laptop, and crash the laptop halfway.
+  counts: [laptop, laptops]
+  sizes: [2, 3]
+  resized:
+    - nodes: 3
+      set: { name-W3: Cleo }
+      cast: { Cleo: { drawing: cleo, color: green } }
+      layout: { map: { wide: [Ana Bo Cleo, ". Lock . Disk ."] } }
+      before: |
+        run 200ms
+        invoke Ana write todo/essay=draft
+        run 400ms
+        workload closed 1 think 300ms clients Bo,Cleo read 100%
+        run 900ms
   situations:
     - { title: A crash during a move, dare: rescue, until: run until recovery }
     - { title: The same crash without a log, dare: destroy, until: run until violated }

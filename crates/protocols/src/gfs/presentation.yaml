@@ -98,6 +98,7 @@ sandbox:
   layout: { map: { wide: ["Master . S1 S2", "Ana . S3 S4"], tall: ["Ana Master S1", ". . S2", "S4 S3 ."] } }
   sizes: [3, 4, 5]
   figures: { Copies: logs }
+  words: { roles: { chunkserver: chunkserver } }
   situations:
     - { title: The master is down, dare: no-master, until: run 4s }
     - { title: Two of three copies are gone, dare: outrun, until: crash S3 }

@@ -106,6 +106,7 @@ sandbox:
   figures: { Logs: logs }
   requests:
     - { id: order, by: Shop, label: Order, run: produce $, values: [figs, salt, oats, kale] }
+  counts: [broker, brokers]
   sizes: [2, 3]
   situations:
     - { title: The leader crashes, dare: fail-over, until: run }

@@ -47,6 +47,7 @@ sandbox:
   clocks: "Clocks are used for nothing: Lamport clocks count events, so the time of day and its rate make no difference."
   figures: { Events: events }
   about: A shop and a bank count their events. Each message carries its sender’s count, and the receiver jumps past it.
+  counts: [process, processes]
   sizes: [2, 3, 4]
   resized:
     - nodes: 3

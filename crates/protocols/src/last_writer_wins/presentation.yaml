@@ -48,6 +48,7 @@ sandbox:
   title: Clocks that agree
   about: Ana and Bo pick a color, and the later timestamp wins. Set one clock ahead, and let them both pick again.
   words: { messages: { write: "{value}", answer: "{value}" } }
+  counts: [replica, replicas]
   sizes: [2, 3]
   resized:
     - nodes: 3

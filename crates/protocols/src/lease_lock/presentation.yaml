@@ -74,6 +74,19 @@ sandbox:
     - { id: save-a, by: A, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: A, path: role, is: holder } }, { not: { operation: { process: A, result: open } } }] } }
     - { id: save-b, by: B, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: B, path: role, is: holder } }, { not: { operation: { process: B, result: open } } }] } }
   words: { roles: { holder: holder }, messages: { written: OK } }
+  counts: [worker, workers]
+  sizes: [2, 3]
+  size-knob: clients
+  resized:
+    - nodes: 3
+      about: The workers take turns under a five-second lease. Speed up the lock’s clock, or pause the holder.
+      set: { name-C3: C }
+      cast: { C: { color: green } }
+      layout: { map: { wide: [A B C, ". Lock . Storage ."] } }
+      requests:
+        - { id: save-a, by: A, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: A, path: role, is: holder } }, { not: { operation: { process: A, result: open } } }] } }
+        - { id: save-b, by: B, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: B, path: role, is: holder } }, { not: { operation: { process: B, result: open } } }] } }
+        - { id: save-c, by: C, label: Save, run: write $, values: [draft, edits, final], when: { all: [{ field: { node: C, path: role, is: holder } }, { not: { operation: { process: C, result: open } } }] } }
   situations:
     - title: A paused holder
       about: A’s lease ran out while it was paused, and it doesn’t know. Resume it.

@@ -56,6 +56,7 @@ rules:
       safety: true
 sandbox:
   clocks: The coordinator times its pings and each task, so a fast clock there can rerun work that was going well.
+  counts: [worker, workers]
   sizes: [2, 3, 4, 5]
   figures: { Counts: logs, Tasks: lanes }
   cast: { worker: { shows: [task] } }

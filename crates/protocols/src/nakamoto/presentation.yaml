@@ -34,6 +34,7 @@ sandbox:
   clocks: The longest chain wins, whatever the time. Here, a miner’s clock only sets how fast it finds blocks.
   figures: { Chains: lanes }
   about: Everyone follows the longest chain. Pay the shop, mine a secret chain that pays you instead, and publish it.
+  counts: [miner, miners]
   sizes: [1, 2, 3]
   resized:
     - { nodes: 2, set: { name-M1: "" } }

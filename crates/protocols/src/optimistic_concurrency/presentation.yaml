@@ -80,6 +80,17 @@ sandbox:
   clocks: Versions are counters, not times. Clocks only decide when a client retries.
   figures: { Accounts: locks }
   about: Bo keeps depositing. A deposit starts over if the account is locked or has changed. Deposit for Ana too.
+  counts: [client, clients]
+  sizes: [2, 3]
+  size-knob: coordinators
+  resized:
+    - nodes: 3
+      set: { name-C3: Cleo }
+      cast: { Cleo: { drawing: cleo, color: green } }
+      layout: { map: { wide: [Ana Bo Cleo, ". P1 ."] } }
+      requests:
+        - { id: deposit, by: Ana, label: Add $10, run: deposit 10 x }
+        - { id: cleo-deposit, by: Cleo, label: Add $10, run: deposit 10 x }
   situations:
     - { title: A conflict, dare: conflict, until: run 40ms }
     - { title: A lost update, dare: lost-update }

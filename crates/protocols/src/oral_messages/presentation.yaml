@@ -14,6 +14,7 @@ sandbox:
   layout: ring
   figures: { Votes: tally }
   about: You’re headquarters, and a traitor. Give each general an order. They compare notes and follow the majority.
+  counts: [general, generals]
   sizes: [3, 4, 5]
   resized:
     - nodes: 3

@@ -58,11 +58,12 @@ rules:
       safety: true
 sandbox:
   clocks: Paxos needs clocks only to decide when to retry. No clock can make it choose two values.
+  counts: [acceptor, acceptors]
   sizes: [3, 4, 5, 6, 7]
   figures: { Votes: tally }
   title: Nothing chosen yet
   about: Ana and Bo both want @sky. Claim it for one, and then for the other. A choice is final, so reset to play again.
-  set: { thrifty: off }
+  set: { thrifty: off, retry-min: 300ms, retry-max: 300ms }
   resized:
     - { nodes: 5, cast: { acceptor: { name: "A{n}" } }, layout: { map: { wide: [". P1 P2 .", A1 A2 A3 A4 A5], tall: [P1 P2, A1 A2 A3 A4 A5] } } }
     - { nodes: 6, layout: { map: { wide: [". P1 P2 .", A1 A2 A3 A4 A5 A6], tall: [P1 A1 P2, P1 A2 P2, A3 A4 A5 A6] } } }

@@ -36,6 +36,7 @@ rules:
 sandbox:
   clocks: Versions are counters, not times. Clocks only decide when a client retries.
   about: Ana’s writes wait for W replicas, and Bo’s reads wait for R. Crash some replicas, and have Bo read.
+  counts: [replica, replicas]
   sizes: [3, 4, 5]
   resized:
     - { nodes: 4, set: { name-S4: D }, layout: { map: { wide: [". Ana Bo .", A B C D], tall: [Ana Bo, A B C D] } } }

@@ -60,6 +60,7 @@ rules:
     - { id: lossy, text: "A failover loses whatever the new primary lacks, even if a token covers it", cites: [promote] }
 sandbox:
   clocks: Clocks time the lag and the timeouts. Writes are ordered by their place in the log, not by the time.
+  counts: [replica, replicas]
   sizes: [3, 4, 5]
   figures: { Logs: logs }
   about: Ana keeps posting photos to Oslo, and the replicas catch up three seconds later. Read from each.

@@ -49,6 +49,7 @@ sandbox:
   clocks: A snapshot needs no clock, because markers say when to record. Clocks only pace the payments here.
   figures: { Events: events }
   about: Two branches share €200 and keep paying each other. Take a snapshot while money is in flight.
+  counts: [process, processes]
   sizes: [2, 3]
   resized:
     - nodes: 3

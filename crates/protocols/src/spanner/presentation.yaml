@@ -71,6 +71,12 @@ rules:
 sandbox:
   clocks: Commits are stamped with the time of day. Their order is right only while every clock is within its error bound.
   figures: { Timestamps: intervals }
+  counts: [replica, replicas]
+  sizes: [2, 6]
+  resized:
+    - nodes: 6
+      about: Each shard is a Paxos group, whose leader commits a write once a majority has it. Crash a replica, and write.
+      cast: { replica: { shows: [] }, X2: { color: amber }, X3: { color: amber }, Y2: { color: teal }, Y3: { color: teal } }
   situations:
     - { title: No commit wait, dare: reverse }
     - { title: Clocks beyond their bound, dare: break-the-bound, until: invoke }

@@ -52,6 +52,7 @@ rules:
     - { id: complete, text: "Finish a pass only once every partition has a result", cites: [finish-pass], safety: true }
 sandbox:
   clocks: Clocks time the driver’s checks on its workers, and here also how long a task takes.
+  counts: [worker, workers]
   sizes: [2, 3, 4]
   figures: { Lineage: graph }
   cast: { driver: { hidden: false } }

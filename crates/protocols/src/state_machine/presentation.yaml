@@ -53,6 +53,7 @@ sandbox:
   figures: { Logs: logs }
   about: Deposits keep arriving at two replicas of one account. Oslo numbers them, so that both use the same order.
   cast: { replica: { shows: [balance] } }
+  counts: [replica, replicas]
   sizes: [2, 3, 4]
   situations:
     - { title: The sequencer is down, dare: stop-the-bank }

@@ -89,6 +89,7 @@ sandbox:
   about: A transfer must happen at both banks or at neither. Send some money, and crash the coordinator after the votes.
   cast: { participant: { shows: [balance] } }
   words: { messages: { acknowledge: Ack } }
+  counts: [machine, machines]
   sizes: [3, 4, 5]
   resized:
     - nodes: 4

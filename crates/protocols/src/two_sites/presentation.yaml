@@ -40,6 +40,13 @@ rules:
 sandbox:
   clocks: A site’s clock decides when it stops expecting an answer, so a fast one can take a slow link for a partition.
   about: Ana writes at one site, and Bo reads at the other. Each checks with the other before it answers. Partition them.
+  counts: [site, sites]
+  sizes: [2, 3]
+  resized:
+    - nodes: 3
+      about: Ana writes at one site, and Bo reads at another. Each checks with the others before it answers. Partition them.
+      set: { name-S3: Lima }
+      layout: { map: { wide: ["Ana . Lima . Bo", ". Oslo . Rome ."], tall: ["Oslo . Rome", "Ana Lima Bo"] } }
   situations:
     - { title: Only one side answers, dare: one-side }
     - { title: Both sides answer, dare: stale-read }

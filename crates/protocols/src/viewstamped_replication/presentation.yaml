@@ -27,6 +27,7 @@ rules:
     - { id: all, text: First wait for every server’s log, indent: true, cites: [compare-logs, latest-view], when: { all-logs: "on" } }
 sandbox:
   clocks: Clocks only drive heartbeats and timeouts, so a fast one can replace a healthy leader but can’t lose an order.
+  counts: [replica, replicas]
   sizes: [3, 4, 5, 6, 7]
   figures: { Logs: logs }
   about: The servers keep Ana’s orders in memory, and take turns as the primary. A crash erases a server’s log.

@@ -68,7 +68,7 @@ sandbox:
       layout: { map: { wide: [". S2 .", "S1 . S3", "Ana Bo Cleo"] } }
       cast: { S1: { name: S1, links: [Ana, S2, S3] } }
     - nodes: 5
-      layout: { map: { wide: [". S4 . S5 .", "S1 S2 S3", "Ana Bo Cleo"] } }
+      layout: { map: { wide: [". S4 . S5 .", "S1 S2 S3", "Ana Bo Cleo"], tall: [Ana S1 S4, "Bo S2 .", Cleo S3 S5] } }
       cast: { S1: { links: [Ana, S2, S3, S4, S5] } }
   situations:
     - { title: The holder crashes, dare: crash-the-holder, until: run until lock }

@@ -125,9 +125,13 @@ fn resizing_and_going_back_restores_the_dares() {
     check_all(|sandbox| {
         let default = sandbox.scenario(0);
         let has_dares = |scenario: &Scenario| adapt(sandbox, scenario).steps[0].has_dares();
-        for &size in sandbox.sizes.iter().filter(|&&size| size != default.nodes) {
+        let default_size = sandbox.size_of(&default);
+        for &size in sandbox.sizes.iter().filter(|&&size| size != default_size) {
             let resized = sandbox.resize(&default, size);
-            if has_dares(&resized) || !has_dares(&sandbox.resize(&resized, default.nodes)) {
+            if catalog::cast(&resized) == catalog::cast(&default) {
+                return Err(format!("a size of {size} changes nothing"));
+            }
+            if has_dares(&resized) || !has_dares(&sandbox.resize(&resized, default_size)) {
                 return Err(format!("by way of {size} servers"));
             }
         }
@@ -150,7 +154,7 @@ fn every_default_situation_is_ready_to_play() {
                 "no request is on offer",
             ),
             (
-                !sandbox.sizes.is_empty() && !sandbox.sizes.contains(&lesson.nodes),
+                !sandbox.sizes.is_empty() && !sandbox.sizes.contains(&sandbox.size_of(timeline.scenario())),
                 "`sizes` lacks the default",
             ),
             (!sandbox.offsets.is_empty() && !sandbox.offsets.contains(&0), "`offsets` lacks 0"),
@@ -192,6 +196,16 @@ fn no_banner_reassures_while_nothing_can_work() {
             assert!(matches!(banner.tone, Tone::Warn | Tone::Bad), "{}: {}", sandbox.protocol, banner.text);
         }
     }
+}
+
+#[test]
+fn a_translation_covers_the_protocols_own_names_and_the_noun_of_the_size() {
+    let leases = content::sandbox("lease-lock", "es").unwrap().unwrap();
+    let lesson = adapt(&leases, &leases.scenario(0));
+    let timeline = setup(&lesson);
+    let (_, scene) = adopt(lesson, &timeline).staged_scene(&timeline);
+    assert_eq!(Vec::from_iter(scene.nodes.iter().map(|it| &it.name)), ["Bloqueos", "Almacén", "A", "B"]);
+    assert_eq!(leases.counts, ["trabajador", "trabajadores"]);
 }
 
 #[test]

@@ -21,7 +21,13 @@ pub(in crate::compiler) struct SandboxForm {
     pub clocks: String,
     /// Defaults to the playground's `clocks`, or else to a few seconds either way.
     pub offsets: Vec<String>,
+    /// Whether a clock's handle sets its rate even though the protocol reads the time of day.
+    pub skews_rate: bool,
     pub sizes: Vec<u16>,
+    /// The singular and the plural of the noun that they count. Defaults to servers.
+    pub counts: Option<[String; 2]>,
+    /// The knob that they set. Defaults to `nodes`.
+    pub size_knob: Option<String>,
     /// The changes that some of those sizes need, in ascending order.
     pub resized: Vec<SizeForm>,
     /// The panel's figures by their titles. Defaults to the playground's, unless that belongs on the stage.
@@ -60,13 +66,14 @@ pub(in crate::compiler) struct SizeForm {
     layout: Option<Arrangement>,
     #[serde(default)]
     cast: SpannedMap<PartForm>,
+    before: Option<SpannedText>,
     requests: Option<Vec<RequestForm>>,
     controls: Option<Vec<ControlForm>>,
 }
 
 impl From<SizeForm> for SandboxForm {
-    fn from(SizeForm { nodes, about, set, layout, cast, requests, controls }: SizeForm) -> SandboxForm {
-        SandboxForm { nodes: Some(nodes), about, set, layout, cast, requests, controls, ..Self::default() }
+    fn from(SizeForm { about, set, layout, cast, before, requests, controls, .. }: SizeForm) -> SandboxForm {
+        SandboxForm { about, set, layout, cast, before, requests, controls, ..Self::default() }
     }
 }
 

@@ -194,7 +194,7 @@ fn figure_8_loses_a_committed_entry_only_without_its_rule() {
     let mut demo = Demo::of(&scenario);
     demo.run(ending);
     assert_eq!(demo.banner(), "“x=202” was committed, and then overwritten");
-    assert!(demo.broken().contains("“Commit current term”, which is turned off"));
+    assert!(demo.broken().contains("“Commit current term” is turned off"));
 }
 
 #[test]

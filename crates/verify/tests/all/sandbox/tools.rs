@@ -6,10 +6,10 @@ use faultline_course::moves::OpenMove;
 use faultline_course::sandbox::Sandbox;
 use faultline_model::NodeId;
 use faultline_player::Touch;
-use faultline_player::sandbox::adapt;
+use faultline_player::sandbox::{adapt, max_servers};
 use faultline_player::tools::{ClockUse, Response, Tool, Toolbox};
 use faultline_scene::{Gesture, Target};
-use faultline_sim::{Action, Run, Scenario, Status, Timeline, system_verdict};
+use faultline_sim::{Action, Status, Timeline, system_verdict};
 
 use super::{check_all, load, requests, setup};
 
@@ -104,7 +104,7 @@ impl Bench {
 #[test]
 fn every_tool_works_or_says_why_not_at_every_end_of_the_range() {
     check_all(|sandbox| {
-        let default = sandbox.scenario(0).nodes;
+        let default = sandbox.size_of(&sandbox.scenario(0));
         for &nodes in [sandbox.sizes.first(), Some(&default), sandbox.sizes.last()].into_iter().flatten() {
             let Bench { timeline, casting, clocks } = Bench::new(sandbox, nodes);
             for tool in Tool::ALL {
@@ -124,14 +124,21 @@ fn every_tool_works_or_says_why_not_at_every_end_of_the_range() {
 #[ignore = "slow"]
 fn full_plays_use_every_tool_at_the_limits_of_settings() {
     check_all(|sandbox| {
-        let is_valid = |&nodes: &u16| catalog::cast(&Scenario { nodes, ..sandbox.scenario(0) }).is_ok();
-        let sizes = || (1..=Run::MAX_NODES).filter(is_valid);
+        let is_valid = |&nodes: &u16| catalog::cast(&sandbox.resize(&sandbox.scenario(0), nodes)).is_ok();
+        let sizes = || (1..=max_servers(&sandbox.protocol)).filter(is_valid);
         for nodes in [sizes().next(), sizes().next_back()].into_iter().flatten() {
             let mut bench = Bench::new(sandbox, nodes);
             Tool::ALL.into_iter().for_each(|tool| _ = bench.try_tool(tool));
         }
         Ok(())
     });
+}
+
+#[test]
+fn an_all_to_all_protocol_refuses_hundreds_of_servers() {
+    let cast = |protocol| catalog::cast(&load(protocol).resize(&load(protocol).scenario(0), 200));
+    assert_eq!(cast("ben-or"), Err(catalog::ScenarioError::TooManyNodes { nodes: 200, max: 25 }));
+    assert!(cast("gossip").is_ok());
 }
 
 #[test]
