@@ -8,7 +8,7 @@ mod places;
 use std::ops::RangeInclusive;
 
 use faultline_i18n::tr;
-use faultline_model::{Card, Hue, Time, Tint};
+use faultline_model::{Card, Duration, Hue, Time, Tint};
 
 use crate::describe::join;
 use crate::geometry::{Point, Rect, point, rect};
@@ -231,7 +231,7 @@ pub(crate) enum Reading {
     /// A bar that empties between two true times.
     Countdown(Time, Time),
     /// A ring that runs down between two true times.
-    Timer(Time, Time),
+    Timer(Duration, Time),
     /// The digits of a [`Value::Clock`].
     Clock(Clocks, i64, i32, Font),
     Dial(Dial),

@@ -178,7 +178,7 @@ fn describe_node(
         tokens: view.tokens.filter(|_| is_running),
         timer: timer.map(|timer| Timer {
             label: translate(&timer.kind).to_owned(),
-            since: timer.armed_at,
+            length: timer.length,
             until: timer.due,
         }),
         dial,

@@ -1,7 +1,7 @@
 //! The frame: a scene drawn in a layout at one instant.
 
 use faultline_i18n::tr;
-use faultline_model::{Figure, Hue, MsgId, NodeId, Time, format};
+use faultline_model::{Duration, Figure, Hue, MsgId, NodeId, Time, format};
 
 use crate::art::MACHINE_SHARE;
 use crate::card::{Detail, Form, Gauge, Reading};
@@ -577,8 +577,10 @@ impl Frame {
                 {
                     self.request_by_row(layout, handle, node, slot.footprint)
                 }
-                Some(slot) => controls::draw(handle, node, slot, scene),
-                None => self.button_beside(layout, handle, node, annotations),
+                Some(slot) if slot.style.form != Form::Token || !scene.has_tools => {
+                    controls::draw(handle, node, slot, scene)
+                }
+                _ => self.button_beside(layout, handle, node, annotations),
             };
             match item {
                 Some(item) => self.items.push(item),
@@ -622,7 +624,7 @@ impl Frame {
         Some(controls::bubble(handle, node, bounds, speaker, font))
     }
 
-    /// Returns a button or a bubble on a free side of a node that the figure draws, since no room is reserved for it.
+    /// Returns a button or a bubble on a free side of a token or of a node in the figure, which have no room reserved.
     pub(crate) fn button_beside(
         &self,
         layout: &Layout,
@@ -764,17 +766,17 @@ fn link_button(layout: &Layout, scene: &Scene, cards: &[Item], from: NodeId, to:
 
 fn gauge(key: Key, gauge: &Gauge, scene: &Scene, time_us: f64) -> Item {
     let (mut pen, bounds) = (Pen::default(), Rect { x: 0.0, y: 0.0, ..gauge.bounds });
-    let left = |since: Time, until: Time| {
-        ((until.0 as f64 - time_us) / (until.since(since).0 as f64).max(1.0)).clamp(0.0, 1.0)
+    let left = |length: Duration, until: Time| {
+        ((until.0 as f64 - time_us) / (length.0 as f64).max(1.0)).clamp(0.0, 1.0)
     };
     match gauge.reading {
         Reading::Countdown(since, until) => {
-            let width = (bounds.width * left(since, until)).round();
+            let width = (bounds.width * left(until.since(since), until)).round();
             pen.rect("countdown", Rect { width, ..bounds }, 4.0);
         }
-        Reading::Timer(since, until) => {
+        Reading::Timer(length, until) => {
             // Rounding spares the page from redrawing a slow ring in every frame.
-            let turns = (left(since, until) * 120.0).ceil() / 120.0;
+            let turns = (left(length, until) * 120.0).ceil() / 120.0;
             pen.add("timer-ring", Shape::Polyline(arc(bounds.center(), bounds.width / 2.0, 0.0, turns)));
         }
         Reading::Dial(dial) => clock_face::draw(&mut pen, bounds, dial, time_us),

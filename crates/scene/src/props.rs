@@ -499,7 +499,7 @@ impl Props {
         if let Some((timer, bounds)) = node.timer.as_ref().zip(self.disc(base)) {
             // The ring would cross the crown, and a leader's heartbeats already show its pace.
             if !(node.takes_tools && node.is_leader) {
-                gauges.push(Gauge { bounds, reading: Reading::Timer(timer.since, timer.until) });
+                gauges.push(Gauge { bounds, reading: Reading::Timer(timer.length, timer.until) });
             }
         } else if let Some((timer, center)) = node.timer.as_ref().zip(self.button(base, Button::Timer)) {
             // A timer that can be tapped gets its face from its handle.
@@ -510,7 +510,7 @@ impl Props {
                 }
             }
             let bounds = Rect::around(center, 2.0 * self.radius, 2.0 * self.radius);
-            gauges.push(Gauge { bounds, reading: Reading::Timer(timer.since, timer.until) });
+            gauges.push(Gauge { bounds, reading: Reading::Timer(timer.length, timer.until) });
         }
         if let Some((dial, [face, label])) = node.dial.zip(self.dial(base)) {
             let class = if dial.offset == 0 { "dim" } else { "bad" };

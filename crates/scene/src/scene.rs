@@ -1,7 +1,8 @@
 //! The contents of the stage at one event, with no positions or sizes. All text is already translated.
 
 use faultline_model::{
-    Body, Card, Figure, Hue, MsgId, NodeId, Prominence, Reason, Ring, RingMember, Time, Tokens, Tone,
+    Body, Card, Duration, Figure, Hue, MsgId, NodeId, Prominence, Reason, Ring, RingMember, Time, Tokens,
+    Tone,
 };
 use faultline_sim::{InFlightMessage, Loss};
 
@@ -205,8 +206,8 @@ pub struct Node {
 pub struct Timer {
     /// The kind of timer, such as "election". May be empty.
     pub label: String,
-    /// The true time at which it was set.
-    pub since: Time,
+    /// The true time that the whole ring stands for. It changes with the clock's rate, so that the ring doesn't jump.
+    pub length: Duration,
     /// The true time at which it runs out.
     pub until: Time,
 }

@@ -328,7 +328,8 @@ impl System {
         let timer_id = slot.timers_armed;
         slot.timers_armed += 1;
         slot.dequeue_timer(&timer);
-        let armed = ArmedTimer { timer, armed_at: self.now, due, id: timer_id, cause: self.current_event };
+        let armed =
+            ArmedTimer { timer, armed_at: self.now, delay, due, id: timer_id, cause: self.current_event };
         match slot.timers.iter_mut().find(|running| running.timer == armed.timer) {
             Some(running) => *running = armed,
             None => slot.timers.push(armed),

@@ -29,6 +29,8 @@ pub(crate) enum Health {
 pub(crate) struct ArmedTimer {
     pub timer: Timer,
     pub armed_at: Time,
+    /// The delay that it was set for, on the node's clock.
+    pub delay: Duration,
     pub due: Time,
     /// An id that is unique among all timers ever armed on this node.
     pub id: u32,

@@ -200,6 +200,9 @@ pub struct TimerView {
     pub armed_at: Time,
     /// The true time at which the timer is scheduled to fire.
     pub due: Time,
+    /// The true time that its whole delay would take at the clock's present rate.
+    #[serde(skip)]
+    pub length: Duration,
     /// The timer's id, for [`Action::Fire`].
     #[serde(rename = "arming")]
     pub id: u32,

@@ -5,8 +5,8 @@ use faultline_model::{Curve, LogColumns, LogRow, LogSlot, Logs, prelude::*};
 use super::properties::GlobalRef;
 use super::verdict::Spread;
 use super::{
-    COLLECT, Entry, Gossip, Holders, KEEP_TOMBSTONE, Key, Knobs, LOSE_INTEREST, MERGE, MERGE_REPLY, Msg,
-    StopRule, Timer, Update,
+    COLLECT, Entry, Gossip, Holders, KEEP_TOMBSTONE, Key, Knobs, LOSE_INTEREST, MERGE, MERGE_REPLY, Mode,
+    Msg, StopRule, Timer, Update,
 };
 
 const DAY: Duration = Duration::secs(86_400);
@@ -36,6 +36,8 @@ impl ProtocolDisplay for Gossip {
             (false, false, false) => NodeSummary::new("infective", Body::Server, Hue::Pink),
             (false, false, true) => NodeSummary::new("removed", Body::Server, Hue::Green),
         };
+        let summary =
+            summary.timer_arc(if knobs.mode == Mode::Off { msg!("compare") } else { msg!("round") });
         let summary = if self.store.len() > 2 {
             summary.cell("keys", self.store.len())
         } else {

@@ -1,6 +1,6 @@
 //! Tests of the handles on nodes.
 
-use faultline_model::{NodeId, Time};
+use faultline_model::{Duration, NodeId, Time};
 use faultline_scene::{
     Canvas, Defect, Dial, Frame, Gesture, Handle, Key, Mark, Planner, Rect, Requirements, Scene, Shape,
     Staging, Timer, WINDOWS, check,
@@ -15,7 +15,7 @@ const S1: NodeId = NodeId(0);
 fn cluster(servers: u16) -> (Staging, Scene) {
     let (staging, mut scene) = fixtures::cluster(servers);
     for node in &mut scene.nodes {
-        node.timer = Some(Timer { label: "election".to_owned(), since: Time(0), until: Time(400) });
+        node.timer = Some(Timer { label: "election".to_owned(), length: Duration(400), until: Time(400) });
         scene.handles.extend([Gesture::TimeOut(node.id), Gesture::Crash(node.id)].map(Handle::new));
     }
     (staging, scene)

@@ -210,6 +210,7 @@ impl System {
                 kind: timer.timer.value.kind().to_ascii_lowercase(),
                 armed_at: timer.armed_at,
                 due: timer.due,
+                length: slot.clock.true_duration(self.now, timer.delay),
                 id: timer.id,
             })
             .collect();
