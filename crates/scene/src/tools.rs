@@ -8,7 +8,7 @@ use faultline_sim::NodeView;
 use crate::buttons::BUTTON_SIZE;
 use crate::controls::{clock_strokes, round_button};
 use crate::frame::INK_MARGIN;
-use crate::geometry::{Rect, point, rect};
+use crate::geometry::{Point, Rect, point, rect};
 use crate::mark::{Align, Pen, Shape};
 use crate::props::Button;
 use crate::{
@@ -95,20 +95,22 @@ impl Frame {
         Some(item.drawing().unwrap_or(item.bounds))
     }
 
-    /// Returns a small button on the corner of a node that has no place for one, unless a finger could hit another.
+    /// Returns a small button on a corner of a node that has no place for one, unless a finger could hit another.
     fn perched_button(&self, layout: &Layout, handle: &Handle, node: &Node) -> Option<Item> {
         let body = self.body(layout, node.id)?;
-        let corner = Rect::around(point(body.right(), body.y), 2.0 * PERCHED_RADIUS, 2.0 * PERCHED_RADIUS);
-        let center = corner.kept_inside(rect(0.0, 0.0, self.width, self.height)).center();
-        let is_too_close = |item: &Item| match item.key {
+        let corners = [point(body.right(), body.y), point(body.right(), body.bottom())].map(|corner| {
+            let bounds = Rect::around(corner, 2.0 * PERCHED_RADIUS, 2.0 * PERCHED_RADIUS);
+            bounds.kept_inside(rect(0.0, 0.0, self.width, self.height)).center()
+        });
+        let is_too_close = |item: &Item, center: Point| match item.key {
             Key::Handle(_) => item.at.distance(center) < MIN_HANDLE_DISTANCE,
             Key::Node(other) if other != node.id && !handle.gesture.undoes_fault() => {
                 item.drawing().unwrap_or(item.bounds).center().distance(body.center()) < MIN_HANDLE_DISTANCE
             }
             _ => false,
         };
-        let button = || Item { is_solid: false, ..round_button(handle, node, center, PERCHED_RADIUS, None) };
-        (!self.items.iter().any(is_too_close)).then(button)
+        let center = corners.into_iter().find(|&at| !self.items.iter().any(|item| is_too_close(item, at)))?;
+        Some(Item { is_solid: false, ..round_button(handle, node, center, PERCHED_RADIUS, None) })
     }
 
     /// Returns the badge across a machine's feet.

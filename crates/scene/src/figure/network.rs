@@ -9,7 +9,7 @@ use crate::card::tint;
 use crate::geometry::{Point, Rect, heading, point};
 use crate::mark::{Align, Pen, Shape};
 use crate::props::draw_ring;
-use crate::{Face, Font, Item, Key, Node, Scene};
+use crate::{Face, Font, Item, Key, MIN_HANDLE_DISTANCE, Node, Scene};
 
 /// The most nodes that are all drawn in full, with their names.
 const MAX_NAMED: usize = 12;
@@ -19,6 +19,16 @@ const ROOT_CLEARANCE: f64 = 0.7;
 const OUTER_TWIST: f64 = 0.125;
 /// The widest that the ellipses get, relative to their height.
 const MAX_ASPECT: f64 = 1.55;
+/// The same in the sandbox, where every node needs room for a handle.
+const MAX_SANDBOX_ASPECT: f64 = 2.1;
+/// The most nodes that are moved apart for their handles. A phone has no room for more.
+const MAX_SPACED: usize = 32;
+/// The distance between such nodes. A handle is further from the middle of a drawing than from that of a dot.
+const HANDLE_SPACING: f64 = MIN_HANDLE_DISTANCE + 8.0;
+/// The place, relative to the root, of a node whose handle would be on the root's request.
+const REQUEST_OFFSET: Point = point(50.0, 19.0);
+/// The number of times that nodes are pushed apart: first along their ellipses, and then as often in any direction.
+const SPACING_ROUNDS: usize = 24;
 
 /// Returns each node's distance from the root and its angle in turns. Unreachable nodes go one hop beyond the
 /// farthest.
@@ -59,6 +69,31 @@ fn polar_positions(network: &Network) -> Vec<(u16, f64)> {
     positions.into_iter().map(Option::unwrap_or_default).collect()
 }
 
+/// Moves the nodes around the root apart within `area`, until each has room for a handle. They leave their ellipses,
+/// whose shape is that of `radii`, only if sliding along them isn't enough.
+fn space_out(points: &mut [Point], radii: Point, area: Rect) {
+    let Some((&mut root, others)) = points.split_first_mut() else { return };
+    let scale =
+        |at: Point| point((at.x - root.x) / radii.x, (at.y - root.y) / radii.y).distance(Point::default());
+    let scales: Vec<f64> = others.iter().map(|&at| scale(at)).collect();
+    let fixed = [root, root.moved(REQUEST_OFFSET, 1.0)];
+    for round in 0..2 * SPACING_ROUNDS {
+        for index in 0..others.len() {
+            let mut at = others[index];
+            for other in others[..index].iter().chain(&others[index + 1..]).chain(&fixed) {
+                let shortfall = HANDLE_SPACING - other.distance(at);
+                if shortfall > 0.0 {
+                    at = at.moved(other.direction(at), shortfall / 2.0);
+                }
+            }
+            if round < SPACING_ROUNDS {
+                at = root.toward(at, scales[index] / scale(at));
+            }
+            others[index] = Rect::around(at, 0.0, 0.0).kept_inside(area).center();
+        }
+    }
+}
+
 impl FigureNeeds {
     pub(super) fn draw_network(
         &self,
@@ -79,7 +114,9 @@ impl FigureNeeds {
             rest.take_bottom(12.0);
         }
         let half_height = (rest.height - art) / 2.0 - 10.0;
-        let radii = point(((rest.width - art) / 2.0 - 12.0).min(half_height * MAX_ASPECT), half_height);
+        let is_spaced = scene.has_tools && !is_named && network.nodes.len() <= MAX_SPACED;
+        let aspect = if is_spaced { MAX_SANDBOX_ASPECT } else { MAX_ASPECT };
+        let radii = point(((rest.width - art) / 2.0 - 12.0).min(half_height * aspect), half_height);
         let center = point(rest.center().x, rest.center().y - 4.0);
         // Each ellipse's size is halfway between even spacing and even density.
         let scale = |hops: u16| {
@@ -103,10 +140,13 @@ impl FigureNeeds {
         // The outer ellipses are too close for a full drawing to stand right behind its parent's.
         let twist = if is_named && scene.has_tools { OUTER_TWIST } else { 0.0 };
         let stagger = |hops: u16| twist * f64::from(hops.saturating_sub(2));
-        let points: Vec<Point> = positions
+        let mut points: Vec<Point> = positions
             .iter()
             .map(|&(hops, turns)| locate(scales[usize::from(hops)], turns - stagger(hops)))
             .collect();
+        if is_spaced {
+            space_out(&mut points, radii, Rect::around(center, 2.0 * radii.x, 2.0 * radii.y));
+        }
         draw_links(&mut pen, network, &points);
         let label = tr!(
             "A network of {nodes} nodes and {links} links",
