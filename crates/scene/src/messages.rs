@@ -211,7 +211,9 @@ fn place_with(
                 envelope.draw_heading(&mut pen, message, shape, wire.direction((t * 6.0).round() / 6.0));
             }
             envelope.draw(&mut pen, message, label);
-            let origin = wire.at(wire.labeled.unwrap_or(wire.visible)[0]);
+            // The sandbox labels every envelope of a broadcast, and they would pile up if all slid in from the sender.
+            let slides_in = !scene.has_tools || is_resting;
+            let origin = if slides_in { wire.at(wire.labeled.unwrap_or(wire.visible)[0]) } else { at };
             let mut item = Item { is_solid: true, ..item(scene, message, at, shape, origin, pen) };
             if is_lost && crack.separates(message.from, message.to) {
                 item.class = "lost-message fallen";
@@ -393,16 +395,19 @@ fn find_room(
     let mut best: Option<(f64, Rect, f64)> = None;
     for t in [ideal].into_iter().chain((0..=12).map(|step| interpolate(wire.visible, f64::from(step) / 12.0)))
     {
+        // If early and late cost the same, a moving envelope would flicker between them, and be eased to the very
+        // place that it's avoiding.
+        let bias = if is_still || t > ideal { 1.0 } else { 3.0 };
+        let cost_along = origin.distance(wire.at(t)) * bias;
+        if best.is_some_and(|(least, ..)| least <= cost_along) {
+            continue;
+        }
+        let home = wire.at(t).moved(point(0.0, 1.0), home_lane * (shape.height + 10.0));
         for offset in lanes {
-            let home = wire.at(t).moved(point(0.0, 1.0), home_lane * (shape.height + 10.0));
             let center = home.moved(normal, offset * lane);
             let bounds = shape.shifted(center).kept_inside(area);
             // Leaving the wire is worse than being a little early or late on it.
-            // If early and late cost the same, a moving envelope would flicker between them, and be eased to the very
-            // place that it's avoiding.
-            let bias = if is_still || t > ideal { 1.0 } else { 3.0 };
-            let cost = origin.distance(wire.at(t)) * bias
-                + bounds.center().distance(shape.shifted(home).center()) * 2.0;
+            let cost = cost_along + bounds.center().distance(shape.shifted(home).center()) * 2.0;
             let is_free =
                 || area.contains(bounds) && !obstacles.iter().any(|it| it.overlaps(bounds.inflated(1.5)));
             if best.is_none_or(|(least, ..)| cost < least)

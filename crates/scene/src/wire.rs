@@ -10,6 +10,8 @@ use crate::{Font, Layout, Requirements};
 const SAMPLES: u32 = 32;
 /// The most links whose two directions are drawn as separate arcs, or half as many on a phone. More would be a tangle.
 const MAX_DOUBLED_WIRES: usize = 4;
+/// The height at a screen's ends that wires don't fan out over, relative to its width.
+const FAN_MARGIN_SHARE: f64 = 0.6;
 
 /// A curve from the center of one card to the center of another.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -57,7 +59,9 @@ impl Wire {
 
     /// Creates a wire between two nodes' drawings, bowed by `rise` pixels to the left of its direction. It stays out
     /// of the drawings and of the text beside or below them.
-    pub fn between(ends: [&CardSlot; 2], rise: f64) -> Wire {
+    ///
+    /// If it `fans_out`, it leaves a screen at the nearest end, so that the envelopes of a broadcast have a lane each.
+    pub fn between(ends: [&CardSlot; 2], rise: f64, fans_out: bool) -> Wire {
         let [(from, from_text), (to, to_text)] = ends.map(|slot| {
             let (side, base, card) = (slot.style.art, slot.base(), slot.bounds);
             // Most drawings are narrower than their square, and a wire should touch them.
@@ -72,12 +76,14 @@ impl Wire {
             };
             (art, text)
         });
-        // A wire to a cluster leaves a screen at the end that is nearest to its server, so that it passes the others.
-        let port = |own: Rect, other: &CardSlot| match other.style.has_disc {
-            true => {
-                Rect::around(other.place(), own.width, own.width.min(own.height)).kept_inside(own).center()
-            }
-            false => own.center(),
+        let port = |own: Rect, other: &CardSlot| {
+            let height = match other.style.has_disc {
+                // A wire to a cluster also leaves a screen at the nearest end, so that it passes the other servers.
+                true => own.width.min(own.height),
+                false if fans_out => own.width.min(own.height) * FAN_MARGIN_SHARE,
+                false => return own.center(),
+            };
+            Rect::around(other.place(), own.width, height).kept_inside(own).center()
         };
         let (a, b) = (port(from, ends[1]), port(to, ends[0]));
         let control = |fraction: f64| a.toward(b, fraction).moved(a.direction(b).normal(), -rise / 0.75);
@@ -292,15 +298,23 @@ pub(crate) fn add_arcs(layout: &mut Layout, needs: &Requirements) {
             (length * 0.14).clamp(18.0, 38.0)
         };
         let is_triangle = is_in_cluster && may_double;
+        let has_screen = [from, to].iter().any(|slot| slot.size.props.device.is_some());
+        let is_sideways = (end.x - start.x).abs() > (end.y - start.y).abs();
+        let fans_out = needs.has_tools && has_screen && is_sideways && !may_double && cluster_size == 0;
         let arcs = [rise, rise * 0.6, 0.0]
             .into_iter()
             .filter(|&rise| {
                 is_straight && (rise == 0.0 || may_double && (is_triangle || length >= 70.0) && rise >= 18.0)
             })
-            .map(|rise| [[from, to], [to, from]].map(|ends| fitted(Wire::between(ends, rise))))
+            .map(|rise| [[from, to], [to, from]].map(|ends| fitted(Wire::between(ends, rise, fans_out))))
             .find(|pair| is_triangle || pair.iter().all(is_clear));
-        let shared =
-            || fitted(if cluster_size > 0 && is_straight { Wire::between([from, to], 0.0) } else { *wire });
+        let shared = || {
+            fitted(if cluster_size > 0 && is_straight {
+                Wire::between([from, to], 0.0, false)
+            } else {
+                *wire
+            })
+        };
         let [there, back] = arcs.unwrap_or_else(|| [shared(), shared().reversed()]);
         layout.arcs.insert([a, b], there);
         layout.arcs.insert([b, a], back);

@@ -222,7 +222,10 @@ impl Composer<'_> {
         let mut flaws = Flaws::default();
         for (node, &in_crowd) in self.needs.nodes.iter().zip(&self.in_crowd) {
             if in_crowd {
-                flaws.omits_contents |= crowd.form == Form::Token && node.props.has_handles();
+                // The sandbox puts a token's request beside it, where a ring has room.
+                let has_room_beside = self.needs.has_tools && *self.arrangement == Arrangement::Ring;
+                flaws.omits_contents |=
+                    crowd.form == Form::Token && node.props.has_handles() && !has_room_beside;
             } else if !node.has_screen() {
                 flaws.omits_contents |= self.omits_contents(node, machine);
                 flaws.omits_details = machine.detail < Detail::Full;
@@ -432,7 +435,7 @@ impl Composer<'_> {
 /// Returns `true` if the straight wire between two nodes passes behind the disc of a third.
 fn crosses_disc(layout: &Layout, ends: [NodeId; 2]) -> bool {
     let [Some(a), Some(b)] = ends.map(|id| layout.slot(id)) else { return false };
-    let [from, .., to] = Wire::between([a, b], 0.0).curve;
+    let [from, .., to] = Wire::between([a, b], 0.0, false).curve;
     let others = layout.cards.iter().filter(|slot| !ends.contains(&slot.id));
     let mut discs = others.filter_map(|slot| slot.size.props.disc(slot.base()));
     discs.any(|disc| disc.center().distance_to_segment(from, to) < disc.width / 2.0)
