@@ -226,6 +226,15 @@ mod tests {
         menu_entries(world, config, target).into_iter().map(|entry| entry.label).collect()
     }
 
+    #[test]
+    fn a_closed_workload_follows_the_speed_of_playback() {
+        let mut config = StageConfig::default();
+        config.labels.per_second = Some(faultline_model::Duration::secs(2));
+        let (clocks, names, view) = (&ClockUse::default(), &Names::default(), &build_world("gossip").view());
+        let commands = more::commands(MenuContext { clocks, names, view, config: &config, world: None });
+        assert_eq!(commands.last().unwrap(), "workload closed 1 think 2s");
+    }
+
     /// Replaces each submenu with its entries, recursively.
     fn flatten_submenus(items: Vec<Entry>) -> Vec<Entry> {
         let expand = |entry: Entry| match entry.action {

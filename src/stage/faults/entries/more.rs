@@ -2,6 +2,7 @@
 
 use faultline_course::Verb;
 use faultline_i18n::tr;
+use faultline_model::Duration;
 use faultline_sim::{Action, describe_action};
 
 use super::{Entry, MenuAction, MenuContext, entries, join_sections};
@@ -10,6 +11,8 @@ use crate::ui::widgets::Icon;
 
 /// The most machines, messages or links in a list. The others can be tapped on the stage.
 const MAX_TARGETS: usize = 42;
+/// The time between a client's requests if playback has no constant speed.
+const DEFAULT_THINK_TIME: Duration = Duration::millis(10);
 
 /// Returns the title and the entries of each machine, message and link.
 fn menus(context: MenuContext<'_>) -> impl Iterator<Item = (String, Vec<Entry>)> {
@@ -51,7 +54,9 @@ fn workload_entry(context: MenuContext<'_>) -> Option<Entry> {
         return None;
     }
     let start = |label: &str, line: String| Entry::new(label, Icon::Play, MenuAction::Perform(line));
-    let mut entries = vec![start(tr!("One request at a time"), "workload closed 1 think 10ms".to_owned())];
+    // A client waits for a second on the screen. Where requests finish at once, less would be a blur.
+    let think = context.config.labels.per_second.unwrap_or(DEFAULT_THINK_TIME);
+    let mut entries = vec![start(tr!("One request at a time"), format!("workload closed 1 think {think}"))];
     entries
         .extend([1, 10, 100].map(|rate| start(&tr!("{rate} per second"), format!("workload open {rate}/s"))));
     if view.workload.as_ref().is_some_and(|workload| !workload.finished) {
