@@ -27,8 +27,8 @@ const WINDOW_EXTENTS: std::ops::RangeInclusive<u32> = 240..=8_000;
 pub struct Args {
     /// The lesson's slug or file.
     lesson: String,
-    /// Draw the sandbox of the protocol with that slug instead, in the default windows: each situation and each number
-    /// of servers, with every tool.
+    /// Draw the sandbox of the protocol with that slug instead, in the default windows: each situation, each number of
+    /// servers and the default knobs, with every tool.
     #[arg(long, conflicts_with_all = ["size", "all_sizes", "step"])]
     sandbox: bool,
     /// The size of the browser window. Add `-embed` for an embedded lesson, or `-present` for presentation mode. Can be
@@ -188,9 +188,8 @@ fn load_sandbox(protocol: &str, lang: &str) -> Result<Sandbox> {
 
 fn draw_sandbox(source: &Sandbox, args: &Args) -> Result<Vec<StepReport>> {
     let (mut sheets, mut reports) = (sandbox::ROOMS.map(|room| (room.window, String::new())), vec![]);
-    for (step, (title, scenario)) in
-        (1..).zip([sandbox::situations(source), sandbox::other_sizes(source)].concat())
-    {
+    let runs = [sandbox::situations(source), sandbox::other_sizes(source), sandbox::default_knobs(source)];
+    for (step, (title, scenario)) in (1..).zip(runs.concat()) {
         let pictures =
             sandbox::draw(source, &scenario, &sandbox::ROOMS).map_err(|error| miette!("{title}: {error}"))?;
         for (window, sheet) in &mut sheets {

@@ -8,6 +8,10 @@ use crate::staging::bare_scene;
 
 /// The most servers side by side on a phone.
 const MAX_ABREAST: usize = 4;
+/// The most machines in a ring on a phone.
+const MAX_RING: usize = 16;
+/// The most dials that fit beside a cluster's discs on a phone.
+const MAX_CLUSTER_DIALS: usize = 5;
 
 /// Returns a one-step playground as the sandbox shows it.
 ///
@@ -61,7 +65,9 @@ fn suits(template: &Arrangement, nodes: &[Node]) -> bool {
         Arrangement::Map(map) => nodes.iter().all(|node| map.has_place_for(&node.key)),
         Arrangement::Cluster => {
             Arrangement::CLUSTER_SIZES.contains(&nodes.iter().filter(|node| !node.is_client).count())
+                && nodes.iter().filter(|node| node.dial.is_some()).count() <= MAX_CLUSTER_DIALS
         }
+        Arrangement::Ring => nodes.len() <= MAX_RING,
         _ => true,
     }
 }
@@ -81,7 +87,9 @@ fn template_for(Scene { nodes, links, .. }: &Scene) -> Arrangement {
         ([left, right], _) if are_peers && suits(&Arrangement::Cluster, nodes) => {
             Arrangement::Map(between_clients([left, right], &servers, are_linked))
         }
-        _ if are_peers && are_linked && suits(&Arrangement::Cluster, nodes) => Arrangement::Cluster,
+        ([] | [_], _) if are_peers && are_linked && suits(&Arrangement::Cluster, nodes) => {
+            Arrangement::Cluster
+        }
         _ => Arrangement::Auto,
     }
 }

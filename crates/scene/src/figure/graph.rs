@@ -15,6 +15,8 @@ use crate::{Casting, Drag, Font, Handle, Item, Layout, Scene, controls};
 const CORRIDOR: (f64, f64) = (16.0, 110.0);
 /// The vertical distance of a labeled edge from the middle of its vertices, in pixels.
 const LABELED_OFFSET: f64 = 7.0;
+/// The longest list that a vertex in the sandbox shows on one line.
+const MAX_ITEMS_PER_LINE: usize = 3;
 
 pub(super) static RENDERER: Renderer = Renderer {
     describe,
@@ -32,9 +34,20 @@ fn describe(figure: Figure, scene: &mut Scene, casting: &Casting, _: Option<Drag
     let Figure::Graph(mut graph) = figure else { return };
     for vertex in &mut graph.vertices {
         vertex.card = colored(&vertex.card, casting);
+        if scene.has_tools {
+            fold_list(&mut vertex.card.text);
+        }
     }
     graph.key.retain(|entry| graph.vertices.iter().any(|vertex| has_same_style(entry, &vertex.card)));
     scene.figure = Some(Figure::Graph(graph));
+}
+
+/// Breaks a long list in the middle, because the sandbox's panel has more height than width.
+fn fold_list(text: &mut String) {
+    let commas: Vec<usize> = text.match_indices(',').map(|(index, _)| index).collect();
+    if commas.len() >= MAX_ITEMS_PER_LINE && !text.contains('\n') {
+        text.insert(commas[commas.len() / 2] + 1, '\n');
+    }
 }
 
 fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {

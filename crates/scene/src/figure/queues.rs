@@ -100,7 +100,7 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
     items.push(Item { is_solid: false, ..figure });
     for row in &queues.rows {
         let tray = dock.row(row.node)?;
-        painter.tray(row, tray, needs.columns);
+        painter.tray(row, tray, needs.columns, scene.has_tools);
         items.push(Item::fixed(
             Key::Queue(row.node),
             "queue",
@@ -278,8 +278,9 @@ impl Painter {
         }
     }
 
-    /// Draws a queue with room for `places` requests, and the server's workers at its front.
-    fn tray(&mut self, row: &QueueRow, bounds: Rect, places: usize) {
+    /// Draws a queue with room for `places` requests, and the server's workers at its front. If it `may_shorten` a
+    /// caption that doesn't fit, the number of requests stands alone.
+    fn tray(&mut self, row: &QueueRow, bounds: Rect, places: usize, may_shorten: bool) {
         let em = self.font.size;
         let class = match row.tone {
             Tone::Good => "round good",
@@ -299,7 +300,10 @@ impl Painter {
         if rest.height >= 2.3 * em {
             let caption = rest.take_top(1.2 * em);
             let mut caption = Rect::around(caption.center(), caption.width - 4.0, caption.height);
-            let (count, remark) = (count_label(row), remark(row));
+            let (mut count, mut remark) = (count_label(row), remark(row));
+            if may_shorten && self.font.width(&count).max(self.font.width(&remark)) > caption.width {
+                (count, remark) = (row.requests.len().to_string(), String::new());
+            }
             if self.font.width(&count) + self.font.width(&remark) + 6.0 > caption.width && !remark.is_empty()
             {
                 // The remark gets a line of its own, or else replaces the count.

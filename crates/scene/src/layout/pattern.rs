@@ -27,6 +27,8 @@ const MAX_CORRIDOR: f64 = 520.0;
 const MAX_SEPARATE_TIERS: usize = 4;
 /// The most nodes in a tier that keeps to one line.
 const MAX_UNWRAPPED: usize = 4;
+/// The most servers that fit beside a screen on a phone in cells of one size.
+const MAX_SMALL_GRID: usize = 6;
 
 /// The places in the tall form of a ring of three to eight, in percent, clockwise from the top. A circle would waste
 /// the corners of so small a stage.
@@ -84,6 +86,13 @@ impl Pattern {
                 [vec![left.to_vec()], singles, vec![right.to_vec()]].concat()
             }
             (Arrangement::Chain, _) => [vec![clients], singles].concat(),
+            (Arrangement::Grid, _)
+                if needs.has_tools && is_tall && !are_peers && servers.len() > MAX_SMALL_GRID =>
+            {
+                // A block's cells are as tall as its tallest card, so those with values get a block of their own.
+                let (bare, laden) = servers.iter().partition(|&&index| needs.nodes[index].row_count == 0);
+                vec![clients, bare, laden]
+            }
             (Arrangement::Grid, _) => vec![clients, servers],
             (Arrangement::Tiers(tiers), _) if !tiers.is_empty() => {
                 listed_tiers(needs, tiers.iter().collect())

@@ -6,8 +6,9 @@ use faultline_course::Lesson;
 use faultline_course::moves::OpenMove;
 use faultline_course::runs::PrepareError;
 use faultline_course::sandbox::Sandbox;
+use faultline_model::Figure;
 use faultline_player::rehearsal::Driver;
-use faultline_player::sandbox::adapt;
+use faultline_player::sandbox::{adapt, default_scenario};
 use faultline_player::tools::{ClockUse, Response, Tool, Toolbox};
 use faultline_player::{Command, Touch};
 use faultline_scene::{
@@ -23,6 +24,8 @@ const TOUR: [Tool; 5] = [Tool::Drop, Tool::Skew, Tool::Crash, Tool::Pause, Tool:
 /// The screen time between two moves, in milliseconds.
 const MOVE_MS: f64 = 2_500.0;
 const TICK_MS: f64 = 250.0;
+/// The largest network figure in which every node must have a handle.
+const MAX_OVERLAY_NODES: usize = 30;
 
 /// The room that the sandbox's page has in a window.
 #[derive(Clone, Copy, Debug)]
@@ -66,8 +69,14 @@ pub fn situations(sandbox: &Sandbox) -> Vec<(String, Scenario)> {
 /// Returns the default situation at each of its other sizes, with a title.
 pub fn other_sizes(sandbox: &Sandbox) -> Vec<(String, Scenario)> {
     let default = sandbox.scenario(0);
-    let sizes = sandbox.sizes.iter().filter(|&&size| size != default.nodes);
+    let sizes = sandbox.sizes.iter().filter(|&&size| size != sandbox.size_of(&default));
     sizes.map(|&size| (format!("{size} nodes"), sandbox.resize(&default, size))).collect()
+}
+
+/// Returns the run with every knob at its default, which a link or the API starts from, with a title.
+pub fn default_knobs(sandbox: &Sandbox) -> Vec<(String, Scenario)> {
+    let info = faultline_catalog::describe(&sandbox.protocol);
+    info.iter().map(|info| ("default knobs".to_owned(), default_scenario(info))).collect()
 }
 
 /// Plays `scenario` with every tool, and draws it in each of `rooms`.
@@ -212,7 +221,8 @@ impl Tour<'_> {
 fn stage_defects(frame: &Frame, scene: &Scene) -> Vec<String> {
     let mut defects: Vec<String> = check(frame).iter().map(ToString::to_string).collect();
     defects.extend(frame.misfit.map(|template| format!("the cast doesn't fit `layout: {template}`")));
-    if scene.nodes.len() <= MAX_FULL_SIZE_NODES {
+    let is_overlay = matches!(scene.figure, Some(Figure::Network(_)));
+    if scene.nodes.len() <= if is_overlay { MAX_OVERLAY_NODES } else { MAX_FULL_SIZE_NODES } {
         let is_drawn = |gesture| frame.items.iter().any(|item| item.key == Key::Handle(gesture));
         let undrawn = scene.handles.iter().filter(|it| it.text.is_empty() && !is_drawn(it.gesture));
         let nodes = undrawn.filter_map(|handle| scene.node(handle.gesture.node()?));

@@ -7,7 +7,7 @@ use faultline_course::sandbox::Sandbox;
 use faultline_course::{Casting, Lesson, content};
 use faultline_model::{FigureKind, NodeId};
 use faultline_player::rehearsal::Driver;
-use faultline_player::sandbox::{default_scenario, of_step};
+use faultline_player::sandbox::{adapt, of_step};
 use faultline_scene::{Frame, Gesture, Item, Key, check, panel_figure};
 use faultline_sim::Scenario;
 use faultline_verify::frames::{self, sandbox};
@@ -44,13 +44,8 @@ fn full_frames_fit_every_sandbox_in_an_embed_and_at_every_size() {
 
 #[test]
 #[ignore = "slow"]
-fn full_frames_fit_every_sandbox_with_default_knobs_on_a_laptop() {
-    let [laptop, ..] = sandbox::ROOMS;
-    let default_run = |sandbox: &Sandbox| {
-        let info = faultline_catalog::describe(&sandbox.protocol).unwrap();
-        vec![("default knobs".to_owned(), default_scenario(&info))]
-    };
-    assert_sandboxes_fit(default_run, &[laptop]);
+fn full_frames_fit_every_sandbox_with_default_knobs() {
+    assert_sandboxes_fit(sandbox::default_knobs, &sandbox::ROOMS);
 }
 
 #[test]
@@ -110,6 +105,31 @@ fn a_moving_message_carries_its_drop_button() {
     let button = frame.moving.iter().find(|it| it.label.starts_with("Drop Prepare from P1 to A2")).unwrap();
     let Key::Handle(Gesture::Drop(id)) = button.key else { panic!("{:?}", button.key) };
     assert!(find(&frame, Key::Message(id)).unwrap().bounds.overlaps(button.bounds));
+}
+
+#[test]
+fn the_envelopes_of_a_broadcast_set_out_abreast_and_apart() {
+    let [frame] = draw("paxos", 3, ["drop"]);
+    let envelopes = frame.moving.iter().filter(|it| matches!(it.key, Key::Message(_)));
+    let starts: Vec<_> = envelopes.map(|it| (it.origin.unwrap(), it.bounds)).collect();
+    assert_eq!(starts.len(), 3);
+    assert!(starts.is_sorted_by(|(upper, size), (lower, _)| lower.y - upper.y >= size.height), "{starts:?}");
+}
+
+#[test]
+fn a_gossip_round_has_a_ring_that_stays_put_when_its_clock_changes_rate() {
+    let source = content::sandbox("gossip", "en").unwrap().unwrap();
+    assert!(!source.skews_offset, "an offset wouldn't show on the ring");
+    let mut driver = Driver::new(&Arc::new(adapt(&source, &source.scenario(0))), 0).unwrap();
+    let [before, after, later] =
+        ["run 310ms\ndrift S1 +1ppm", "drift S1 +1000000ppm", "run 100ms\ndrift S2 +1ppm"].map(|script| {
+            run_script(&mut driver.timeline, script).unwrap();
+            let (staging, scene) = driver.player.staged_scene(&driver.timeline);
+            let frame = staging.still(&scene, sandbox::ROOMS[0].stage);
+            find(&frame, Key::Gauge(NodeId(0), 0)).unwrap().marks.clone()
+        });
+    assert_eq!(before, after);
+    assert_ne!(after, later);
 }
 
 #[test]
