@@ -45,6 +45,7 @@ rules:
     - { id: grace, text: "Also wait out a grace period, long enough for any older copy in flight to arrive", unless: { grace: 0s }, indent: true, safety: true }
 sandbox:
   clocks: Clocks pace the rounds and stamp the updates, so an update from a clock that is behind can lose to an older one.
+  skews-rate: true
   sizes: [3, 4, 5, 6, 7]
   figures: { Spread: curve, Copies: logs }
   title: An update spreads
