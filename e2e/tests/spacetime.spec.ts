@@ -51,6 +51,17 @@ test('a write stays in view, with labels, after seconds of heartbeats', { tag: '
   await expect(label('tea')).toHaveCount(0);
 });
 
+test('the labels of messages, roles and faults don’t overlap', async ({ player }) => {
+  await player.openSandbox('ben-or');
+  await player.perform('run 20 events\ncrash S2\ncut S1->S3\nrun 4 events');
+  await player.inspect('Diagram');
+  await expect(player.spacetime.locator('.note.loss', { hasText: 'down' })).toBeVisible();
+  const boxes = await player.spacetime.locator('.note').evaluateAll((notes) => notes.map((it) => it.getBoundingClientRect().toJSON()));
+  expect(boxes.length).toBeGreaterThan(4);
+  const overlap = (a: DOMRect, b: DOMRect) => a !== b && a.left < b.right && b.left < a.right && Math.abs(a.bottom - b.bottom) < 14;
+  expect(boxes.filter((a) => boxes.some((b) => overlap(a, b)))).toEqual([]);
+});
+
 test('arrow keys move along and across lanes, and Enter seeks', { tag: '@core' }, async ({ page, player }) => {
   await openDiagram(player, '?at=60');
   await marker(player, 60).focus();

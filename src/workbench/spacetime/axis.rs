@@ -15,14 +15,14 @@ pub const STEP_US: u64 = 1_000;
 
 /// The least length of a message on the [`Axis::Sequence`], which leaves room for its label.
 pub const MESSAGE_US: u64 = 6 * STEP_US;
-/// The space on that axis before an event that isn't the end of a message.
+/// The space on that axis before an event that needs a label of its own.
 const PAUSE_US: u64 = 3 * STEP_US;
 
 /// Returns the position on the [`Axis::Sequence`] of the event that follows `trace`. If it's the end of a message,
-/// `sent` is the position of the start.
-pub fn next_in_sequence(trace: &Trace, sent: Option<Time>) -> Time {
-    let end = trace.end().0;
-    Time(sent.map_or(end + PAUSE_US, |sent| (sent.0 + MESSAGE_US).max(end + STEP_US)))
+/// `sent` is the position of the start. Events that share a label, as in a broadcast, stay close together.
+pub fn next_in_sequence(trace: &Trace, sent: Option<Time>, shares_label: bool) -> Time {
+    let earliest = trace.end().0 + if shares_label { STEP_US } else { PAUSE_US };
+    Time(sent.map_or(earliest, |sent| earliest.max(sent.0 + MESSAGE_US)))
 }
 
 /// The quantity on the horizontal axis.

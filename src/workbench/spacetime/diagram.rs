@@ -228,8 +228,8 @@ fn ScrollingLayers(diagram: DiagramState, height: Signal<f64>, clip: Memo<(f64, 
                 height=move || diagram.bottom() - NETWORK_Y_PX + 19.0
             />
         </svg>
-        <svg class="layer moving" width=layer_width height=height style:transform=shift>
-            <BandLabels areas=bands/>
+        <svg class="layer moving annotations" width=layer_width height=height style:transform=shift>
+            <Show when=move || diagram.axis.get() != Axis::Sequence><BandLabels areas=bands/></Show>
             <path class="highlight-path" d=highlight_path/>
             // These overlay both the SVG and the canvas rendering.
             <path class="violation-path" d=move || violation.with(|paths| paths.0.clone())/>
@@ -305,6 +305,9 @@ fn Notes(diagram: DiagramState) -> impl IntoView {
         model.with(|model| local_ticks(model, &frame, diagram.window.get(), tick_step(frame.us_per_px, 1)))
     });
     let losses = Memo::new(move |_| {
+        if axis.get() == Axis::Sequence {
+            return vec![];
+        }
         frame.with(|frame| model.with(|model| loss_notes(model, frame, diagram.window.get())))
     });
     let vectors = Memo::new(move |_| vector_notes(diagram));

@@ -16,6 +16,8 @@ pub const BOTTOM_PX: f64 = 30.0;
 pub const MIN_GAP_PX: f64 = 18.0;
 /// The maximum lane spacing.
 pub const MAX_GAP_PX: f64 = 96.0;
+/// The same in a sequence, which has labels between its lanes.
+pub const MAX_SEQUENCE_GAP_PX: f64 = 160.0;
 /// The y coordinate of network events, which have no lane.
 pub const NETWORK_Y_PX: f64 = 21.0;
 

@@ -1,13 +1,14 @@
 //! Text annotations: epochs, vector timestamps, message labels, loss reasons and local clock readings.
 
 use faultline_i18n::{tr, translate};
-use faultline_model::Time;
+use faultline_model::{Time, sort_by_key};
 use faultline_scene::Font;
 use faultline_sim::Loss;
 
 use super::axis::Axis;
+use super::bands::areas;
 use super::drawing::push_line;
-use super::geometry::{Frame, NETWORK_Y_PX, format_seconds};
+use super::geometry::{Frame, NETWORK_Y_PX, distance_to_segment, format_seconds};
 use super::model::DiagramModel;
 use super::state::DiagramState;
 use super::trace::{Arrow, Band, Condition, Dot, Mark, Outcome, Trace};
@@ -191,54 +192,73 @@ pub fn message_notes(
     layout.into_notes()
 }
 
-/// Returns the labels of a sequence: each new role, and then the messages, newest first, where space allows.
-/// The arrows of a broadcast share a label, as do the replies that say the same, unless it is short and there is room.
+/// Returns all the labels of a sequence, where space allows: faults, new roles, and then the messages, newest first.
+/// The arrows of a broadcast share a label, as do the replies that say the same, unless it covers no other arrow.
 pub fn sequence_notes(
     model: &DiagramModel,
     frame: &Frame,
     (from, to): (Time, Time),
     pending: &[Arrow],
 ) -> Vec<Note> {
-    const POSITIONS: [f64; 5] = [0.5, 0.7, 0.3, 0.85, 0.15];
+    const POSITIONS: [f64; 5] = [0.5, 0.65, 0.35, 0.8, 0.2];
     const MAX_CHARS: usize = 18;
-    const MAX_REPEATED_CHARS: usize = 6;
     let (trace, sequence) = (&model.trace, model.sequence.borrow());
     if trace.count_in(from, to) > 4 * MAX_NOTES {
         return vec![];
     }
     let mut layout = FreeLayout { font: EPOCH_FONT, left: frame.x(from), right: frame.x(to), placed: vec![] };
+    let beside_lane = |(x, y): (f64, f64)| [(x, y - 15.0), (x, y + 16.0)];
+    for area in areas(trace, frame, (from, to)).iter().filter(|area| !area.label.is_empty()) {
+        layout.place("note loss", area.label.to_owned(), &beside_lane((area.x, area.y + area.height / 2.0)));
+    }
     for event in trace.events_in(from, to) {
         if let Some((role, dot)) = sequence.new_role(event).zip(trace.dot(event)) {
-            let (x, y) = frame.position(trace, dot);
-            layout.place("note role", translate(role).to_owned(), &[(x, y - 13.0), (x, y + 14.0)]);
+            layout.place("note role", translate(role).to_owned(), &beside_lane(frame.position(trace, dot)));
         }
+    }
+    for Note { class, x, y, text } in loss_notes(model, frame, (from, to)) {
+        layout.place(class, text, &[(x, y - 4.0)]);
     }
     let arrows: Vec<&Arrow> = trace.arrows_in(from, to).chain(pending).take(4 * MAX_NOTES).collect();
     let mut labeled: Vec<(&Arrow, &str)> = vec![];
     let mut repeats = vec![];
-    for arrow in arrows.into_iter().rev() {
+    for arrow in arrows.iter().copied().rev() {
         let kind = trace.kinds().get(usize::from(arrow.kind)).copied();
         let Some(label) = sequence.label(arrow.msg).filter(|label| !label.is_empty()).or(kind) else {
             continue;
         };
         let is_sibling =
             |other: &Arrow| (other.from == arrow.from || other.to == arrow.to) && other.sent < arrow.ended;
-        if labeled.iter().any(|(other, text)| *text == label && is_sibling(other)) {
-            repeats.extend((label.chars().count() <= MAX_REPEATED_CHARS).then_some((arrow, label)));
-            continue;
-        }
         let text = match label.char_indices().nth(MAX_CHARS) {
             Some((end, _)) => format!("{}…", label[..end].trim_end()),
             None => label.to_owned(),
         };
-        if layout.place("note sequence", text, &points_along(frame, arrow, POSITIONS)) {
+        let half_width = layout.font.width(&text) / 2.0;
+        let covered = |center: &(f64, f64)| {
+            let others = arrows.iter().filter(|other| other.msg != arrow.msg);
+            others.filter(|other| covers(*center, half_width, frame.endpoints(other))).count()
+        };
+        let mut points = points_along(frame, arrow, POSITIONS).to_vec();
+        if labeled.iter().any(|(other, text)| *text == label && is_sibling(other)) {
+            points.retain(|point| covered(point) == 0);
+            repeats.push((text, points));
+            continue;
+        }
+        sort_by_key(&mut points, covered);
+        if layout.place("note sequence", text, &points) {
             labeled.push((arrow, label));
         }
     }
-    for (arrow, label) in repeats {
-        layout.place("note sequence", label.to_owned(), &points_along(frame, arrow, POSITIONS));
+    for (text, points) in repeats {
+        layout.place("note sequence", text, &points);
     }
     layout.into_notes()
+}
+
+/// Returns `true` if a line crosses the label at `center`, which is taken to be an ellipse.
+fn covers(center: (f64, f64), half_width: f64, (start, end): ((f64, f64), (f64, f64))) -> bool {
+    let scaled = |(x, y): (f64, f64)| (x / half_width, y / (EPOCH_FONT.size / 2.0));
+    distance_to_segment(scaled(center), scaled(start), scaled(end)) < 1.0
 }
 
 /// Returns the points at the given fractions of an arrow's length.

@@ -3,7 +3,7 @@
 use faultline_model::NodeId;
 use leptos::ev;
 
-use super::geometry::{BOTTOM_PX, MAX_GAP_PX, MIN_GAP_PX, TOP_PX};
+use super::geometry::{BOTTOM_PX, MIN_GAP_PX, TOP_PX};
 use crate::session::{Target, use_selection};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
@@ -76,7 +76,7 @@ impl LaneLayout {
     }
 
     /// Returns the y coordinate of each node's lane, filling `height` as far as the spacing limits allow.
-    pub fn ys(&self, height: f64) -> Vec<f64> {
+    pub fn ys(&self, height: f64, max_gap: f64) -> Vec<f64> {
         let folded_rows: Vec<bool> = self.order.iter().map(|node| self.is_folded(*node)).collect();
         // Each gap between two lanes is split evenly between them, so sum the half-gaps of each kind.
         let pairs = folded_rows.windows(2).flatten();
@@ -88,7 +88,7 @@ impl LaneLayout {
                 },
             );
         let available = height - TOP_PX - BOTTOM_PX - folded * FOLDED_PX;
-        let gap = (available / f64::max(open, 1.0)).clamp(MIN_GAP_PX, MAX_GAP_PX);
+        let gap = (available / f64::max(open, 1.0)).clamp(MIN_GAP_PX, max_gap);
         let size = |is_folded: bool| if is_folded { FOLDED_PX } else { gap };
         let mut ys = vec![TOP_PX; self.order.len()];
         let mut y = TOP_PX;
@@ -272,6 +272,7 @@ pub fn LaneHeaders(headers: HeaderState) -> impl IntoView {
 
 #[cfg(test)]
 mod tests {
+    use super::super::geometry::MAX_GAP_PX;
     use super::*;
 
     fn order(layout: &LaneLayout) -> Vec<u16> {
@@ -281,20 +282,20 @@ mod tests {
     #[test]
     fn lanes_fill_the_height_within_limits() {
         let layout = LaneLayout::default().resized(5);
-        assert_eq!(layout.ys(196.0), [38.0, 70.0, 102.0, 134.0, 166.0]);
+        assert_eq!(layout.ys(196.0, MAX_GAP_PX), [38.0, 70.0, 102.0, 134.0, 166.0]);
         let gap = |lanes: usize, height: f64| {
-            let ys = LaneLayout::default().resized(lanes).ys(height);
+            let ys = LaneLayout::default().resized(lanes).ys(height, MAX_GAP_PX);
             ys.get(1).map_or(0.0, |second| second - ys[0])
         };
         assert_eq!((gap(200, 196.0), gap(2, 900.0)), (MIN_GAP_PX, MAX_GAP_PX));
-        assert_eq!(LaneLayout::default().resized(1).ys(900.0), [TOP_PX]);
+        assert_eq!(LaneLayout::default().resized(1).ys(900.0, MAX_GAP_PX), [TOP_PX]);
     }
 
     #[test]
     fn folding_gives_space_to_other_lanes() {
         let mut layout = LaneLayout::default().resized(5);
         assert!(layout.toggle_fold(NodeId(2)));
-        let ys = layout.ys(196.0);
+        let ys = layout.ys(196.0, MAX_GAP_PX);
         assert_eq!((ys[0], ys[4].round()), (TOP_PX, 196.0 - BOTTOM_PX), "lanes should still fill the height");
         assert!(ys[1] - ys[0] > 32.0 && ys[2] - ys[1] < 32.0);
         assert!(!layout.toggle_fold(NodeId(2)));
@@ -307,7 +308,7 @@ mod tests {
         layout.move_to(NodeId(3), 0);
         layout.move_to(NodeId(0), 99);
         assert_eq!(order(&layout), [3, 1, 2, 0]);
-        assert_eq!(layout.ys(200.0)[3], TOP_PX);
+        assert_eq!(layout.ys(200.0, MAX_GAP_PX)[3], TOP_PX);
         assert_eq!(order(&layout.clone().resized(6)), [3, 1, 2, 0, 4, 5]);
         assert_eq!(order(&layout.resized(2)), [1, 0]);
     }
@@ -315,7 +316,7 @@ mod tests {
     #[test]
     fn finds_nearest_row() {
         let layout = LaneLayout::default().resized(3);
-        let ys = layout.ys(132.0);
+        let ys = layout.ys(132.0, MAX_GAP_PX);
         let row_at = |y: f64| layout.row_at(&ys, y);
         assert_eq!((row_at(-50.0), row_at(ys[1] + 5.0), row_at(1e9)), (0, 1, 2));
     }

@@ -190,11 +190,11 @@ impl DiagramModel {
         let (msg, cause) = (message.msg_id, message.cause);
         let is_left_out = !self.options.heartbeats && self.sequence.borrow().is_routine_message(msg);
         let (from, to, sent) = (message.from.node, message.to.node, self.position_of(cause));
-        let ended = next_in_sequence(&self.trace, Some(sent));
+        let ended = next_in_sequence(&self.trace, Some(sent), false);
         let arrow =
             Arrow { msg, from, to, sent, ended, event: 0, cause, kind: u16::MAX, outcome: Outcome::Arrived };
         // A message that has waited this long would cross everything that has happened since.
-        let is_overdue = ended.since(sent).0 > 2 * MESSAGE_US;
+        let is_overdue = ended.since(sent).0 > 4 * MESSAGE_US;
         (!is_left_out && !is_overdue && !self.trace.has_ended(msg)).then_some(arrow)
     }
 
@@ -212,10 +212,14 @@ impl DiagramModel {
             Axis::Sequence => {
                 let ends_message =
                     matches!(event.kind, EventKind::Delivered | EventKind::Queued | EventKind::Lost(_));
-                Event {
-                    at: next_in_sequence(&self.trace, ends_message.then(|| self.position_of(event.cause))),
-                    ..*event
-                }
+                let (sequence, previous) = (self.sequence.borrow(), self.trace.arrows().last());
+                let repeats_previous = event
+                    .msg_id
+                    .zip(previous)
+                    .is_some_and(|(id, arrow)| sequence.label(id) == sequence.label(arrow.msg));
+                let shares_label = ends_message && repeats_previous && sequence.new_role(number).is_none();
+                let sent = ends_message.then(|| self.position_of(event.cause));
+                Event { at: next_in_sequence(&self.trace, sent, shares_label), ..*event }
             }
             axis => axis.project(number, event, self.causality.as_ref()),
         };

@@ -9,7 +9,7 @@ use super::aggregate::{Bubble, bubble_at};
 use super::axis::Axis;
 use super::cones::CausalHighlight;
 use super::drawing::should_aggregate;
-use super::geometry::Frame;
+use super::geometry::{Frame, MAX_GAP_PX, MAX_SEQUENCE_GAP_PX};
 use super::hit_test::event_at;
 use super::lanes::LaneLayout;
 use super::model::{DiagramModel, ModelOptions};
@@ -132,7 +132,8 @@ impl DiagramState {
         });
         let user_layout = RwSignal::new(LaneLayout::default());
         let lanes = Memo::new(move |_| user_layout.get().resized(names.with(Vec::len)));
-        let ys = Memo::new(move |_| lanes.with(|lanes| lanes.ys(height.get())));
+        let max_gap = move || if axis.get() == Axis::Sequence { MAX_SEQUENCE_GAP_PX } else { MAX_GAP_PX };
+        let ys = Memo::new(move |_| lanes.with(|lanes| lanes.ys(height.get(), max_gap())));
         let frame = Memo::new(move |_| {
             let base = ys.with(|ys| lanes.with(|lanes| Frame::with_lanes(ys, lanes.folded())));
             base.with_time_scale(window.get().0.0 as f64, viewport.scale())
