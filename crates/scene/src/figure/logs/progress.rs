@@ -45,11 +45,15 @@ pub(crate) fn item(logs: &Logs, scene: &Scene, dock: &Dock, needs: &FigureNeeds)
 fn draw_key(pen: &mut Pen, mut rest: Rect) {
     let styles = tr!("Solid: committed, as far as that server knows.");
     pen.text("dim", rest.take_top(CAPTION_HEIGHT), Align::Left, HEADING, styles);
+    let heading = tr!("The leader’s pointers:");
+    let words_width: f64 = [heading, "matchIndex", "nextIndex"].iter().map(|text| HEADING.width(text)).sum();
+    let heading_fits = words_width + 2.0 * SWATCH_WIDTH <= rest.right();
+    let first_swatch = rest.take_left(if heading_fits { 0.0 } else { SWATCH_WIDTH }).center();
     let mut write = |pen: &mut Pen, text: &str| {
         pen.text("dim", rest.take_left(HEADING.width(text) + 8.0), Align::Left, HEADING, text);
         rest.take_left(SWATCH_WIDTH).center()
     };
-    let swatch = write(pen, tr!("The leader’s pointers:"));
+    let swatch = if heading_fits { write(pen, heading) } else { first_swatch };
     draw_match(pen, swatch);
     let swatch = write(pen, "matchIndex");
     draw_next(pen, swatch, UP);
