@@ -92,6 +92,15 @@ test('a passing violation stays in the caption and on the timeline', async ({ pa
   }
   await expect(player.caption).toContainText('Violated at');
   await expect(page.locator('.rail .violated-at')).toHaveCount(1);
+
+  // The same run in one jump, which never displays the violation.
+  const [{ event }, text] = [await player.view(), await player.caption.locator('.violated-at').innerText()];
+  await page.goto('sandbox/lease-lock/?at=0');
+  await player.ready();
+  await player.act({ drift: 'Lock', ppm: 1_000_000 });
+  await player.perform(`run ${event - (await player.view()).event} events`);
+  await expect(player.caption).toContainText(text);
+  await expect(page.locator('.rail .violated-at')).toHaveCount(1);
 });
 
 test('the caption ignores heartbeats, except when stepping', async ({ player }) => {

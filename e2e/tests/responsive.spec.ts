@@ -158,6 +158,18 @@ test('a tap on a machine raises the panel with its actions, and leaves the stage
   expect((await player.view()).nodes.find((node) => node.id === leader)!.status).toBe('down');
 });
 
+test('the open panel covers neither the caption nor a machine in a small window', async ({ page, player }) => {
+  await player.openSandbox('raft', '?at=60');
+  for (const size of [{ width: 390, height: 664 }, { width: 700, height: 560 }]) {
+    await page.setViewportSize(size);
+    for (const view of ['Diagram', 'State'] as const) {
+      await player.inspect(view);
+      await player.caption.click({ trial: true });
+    }
+    for (const id of ['S2', 'S4']) await player.node(id).click({ trial: true });
+  }
+});
+
 /**
  * Plays a run and returns the largest number of distinct positions that any message takes between two events.
  * Stops once `limit` is reached or after `frames` frames, so the result doesn't depend on machine speed.

@@ -70,3 +70,10 @@ pub enum PanelView {
     Search,
     Settings,
 }
+
+impl PanelView {
+    /// Returns `true` if the view is watched together with the stage. On a phone, the others take the stage's room.
+    pub fn accompanies_stage(self) -> bool {
+        matches!(self, PanelView::Figure(_) | PanelView::Charts | PanelView::State | PanelView::Rules)
+    }
+}

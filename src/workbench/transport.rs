@@ -8,7 +8,7 @@ use faultline_sim::{Action, Timeline};
 
 use self::tree::BranchList;
 pub use self::tree::fork_origin;
-pub use self::violations::watch_violations;
+pub use self::violations::{Violation, watch_violations};
 use crate::platform::page_url::Controls;
 use crate::session::{Navigator, Speed, use_navigator, use_playback, use_run, use_view_mode};
 use crate::ui::widgets::Icon;
@@ -16,9 +16,14 @@ use crate::ui::*;
 
 /// The playback controls. Embeds can request a subset with `controls`.
 #[component]
-pub fn Transport(#[prop(default = Controls::Full)] controls: Controls) -> impl IntoView {
+pub fn Transport(
+    #[prop(default = Controls::Full)] controls: Controls,
+    /// The run's violations, if the page already watches them.
+    #[prop(optional)]
+    violations: Option<Memo<Vec<Violation>>>,
+) -> impl IntoView {
     let full = controls == Controls::Full;
-    let violations = watch_violations();
+    let violations = violations.unwrap_or_else(watch_violations);
     let violations = Signal::derive(move || violations.read().iter().map(|it| it.number).collect());
     view! {
         <div class="trans" role="group" aria-label=tr!("Transport")>

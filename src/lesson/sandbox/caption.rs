@@ -12,7 +12,7 @@ use super::Sandbox;
 use crate::session::{CurrentRun, use_stage_effects, use_stage_setup};
 use crate::ui::widgets::hand_off_focus;
 use crate::ui::*;
-use crate::workbench::transport::watch_violations;
+use crate::workbench::transport::Violation;
 
 /// The least time for which a caption stays while the run plays, unless the learner acts.
 const READING_MS: f64 = 1_000.0;
@@ -33,7 +33,7 @@ struct Caption {
     stays_until_ms: f64,
 }
 
-pub fn view(sandbox: Sandbox) -> View {
+pub fn view(sandbox: Sandbox, violations: Memo<Vec<Violation>>) -> View {
     let caption = follow_run(sandbox);
     let sentences = Memo::new(move |_| caption.read().sentences.clone());
     let broken = Memo::new(move |_| caption.read().broken_assumption.clone());
@@ -59,7 +59,7 @@ pub fn view(sandbox: Sandbox) -> View {
             // Focusing it unfolds a text that is too long for its box.
             <section aria-label=tr!("Caption") tabindex="0">
                 {demonstration}
-                {violation(sandbox)}
+                {violation(sandbox, violations)}
                 {move || broken.get().map(|text| view! { <p class="broken-assumption">{text}</p> })}
                 {text}
                 {new_star(sandbox, caption)}
@@ -69,8 +69,8 @@ pub fn view(sandbox: Sandbox) -> View {
 }
 
 /// Renders the latest violation since the learner's last move, even if it's over, and pauses at the first.
-fn violation(sandbox: Sandbox) -> impl IntoView {
-    let (run, violations) = (sandbox.run, watch_violations());
+fn violation(sandbox: Sandbox, violations: Memo<Vec<Violation>>) -> impl IntoView {
+    let run = sandbox.run;
     let text = Memo::new(move |_| {
         let latest = violations.read().iter().rfind(|it| it.number <= run.cursor())?.clone();
         let is_recent = latest.number > run.with_timeline(|it| last_move(it, run.start_cursor()))?;
@@ -153,7 +153,8 @@ fn follow_run(sandbox: Sandbox) -> Memo<Caption> {
         }
         let mut caption = run.with_timeline(write).unwrap_or_default();
         caption.stays_until_ms += match shown {
-            _ if cursor == run.start_cursor() => INTRODUCTION_MS,
+            // A replay, such as a counterexample, has a story of its own to tell.
+            _ if run.len() == run.start_cursor() => INTRODUCTION_MS,
             Some(shown) if shown.moves == moves && shown.sentences != caption.sentences => READING_MS,
             _ => RECHECK_MS,
         };

@@ -170,11 +170,9 @@ fn size(sandbox: Sandbox) -> Option<View> {
     };
     Some(view! {
         <div class="sandbox-size">
-            {button(tr!("Fewer {nodes}", nodes = noun(true)), "−", |sizes, count| sizes.iter().rfind(|size| **size < count))}
-            <b data-count=move || count.get().to_string()>
-                <span class="word">{text}</span>
-            </b>
-            {button(tr!("More {nodes}", nodes = noun(true)), "+", |sizes, count| sizes.iter().find(|size| **size > count))}
+            {button(tr!("Fewer servers"), "−", |sizes, count| sizes.iter().rfind(|size| **size < count))}
+            <b>{move || trn!("{n} server", "{n} servers", count.get())}</b>
+            {button(tr!("More servers"), "+", |sizes, count| sizes.iter().find(|size| **size > count))}
         </div>
     })
 }

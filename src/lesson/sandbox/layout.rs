@@ -17,7 +17,7 @@ use crate::session::{Feature, use_restrictions};
 use crate::stage::{ClockUse, Stage, ToolStrip, Toolbar, Tools};
 use crate::ui::widgets::{Icon, lazy};
 use crate::ui::*;
-use crate::workbench::transport::Transport;
+use crate::workbench::transport::{Transport, watch_violations};
 use crate::workbench::{Panel, PanelContent, use_panes};
 
 impl Sandbox {
@@ -26,20 +26,21 @@ impl Sandbox {
         let (definition, restrictions) = (self.definition.read_value(), use_restrictions());
         Tools::provide(ClockUse::of(&definition));
         provide_context(self.player);
-        let (is_open, is_wide) = (use_panes().is_open, RwSignal::new(false));
+        let (panes, violations) = (use_panes(), watch_violations());
+        let (is_open, is_wide) = (panes.is_open, RwSignal::new(false));
         let has_panel = !restrictions.disables(Feature::Details);
-        is_open.set(has_panel && !use_panes().covers_stage.get_untracked());
+        is_open.set(has_panel && !panes.covers_stage.get_untracked());
         let shows_panel = move || has_panel && is_open.get();
         view! {
-            <div class="sandbox" class:panel-open=shows_panel class:panel-wide=is_wide>
+            <div class="sandbox" class:panel-open=shows_panel class:panel-wide=is_wide class:panel-tall=move || !panes.view().accompanies_stage()>
                 {header::view(self)}
                 <main>
                     <Toolbar/>
                     <div class="sandbox-stage"><Stage/><ToolStrip/></div>
-                    {caption::view(self)}
+                    {caption::view(self, violations)}
                     {has_panel.then(|| view! { <div class="sandbox-panel">{self.panel()}</div> })}
                     <div class="sandbox-foot">
-                        {(controls != Controls::None).then(|| view! { <Transport controls/> })}
+                        {(controls != Controls::None).then(|| view! { <Transport controls violations/> })}
                         {has_panel.then(|| panel_buttons(is_open, is_wide))}
                         {restrictions.locked.contains(&Feature::Details).then(|| view! {
                             <button type="button" class="btn toggle-panel" disabled>{tr!("Show panel")}</button>

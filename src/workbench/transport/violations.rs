@@ -1,11 +1,17 @@
-//! The moments at which the stage has shown a property being violated. Some violations last only a second.
+//! The events at which a run begins to violate a property. A violation can come and go between two frames, so they
+//! are found by replaying the run.
 
-use faultline_sim::Event;
+use faultline_sim::{Event, Replayer, Timeline, VerdictView};
+use gloo_timers::callback::Timeout;
 
-use crate::session::use_run;
+use crate::session::{use_run, use_stage_setup};
 use crate::ui::*;
 
-/// The first displayed event of a violation.
+/// A long run is replayed in slices of this length, with a rest after each, so that it doesn't delay frames.
+const SLICE_MS: f64 = 3.0;
+const REST_MS: u32 = 16;
+
+/// The first event of a violation.
 #[derive(Clone, PartialEq)]
 pub struct Violation {
     /// The 1-based number of the event.
@@ -14,21 +20,57 @@ pub struct Violation {
     pub reason: String,
 }
 
-/// Collects the violations on the current branch as they're displayed, oldest first.
+/// Tracks the violations on the current branch, oldest first.
 pub fn watch_violations() -> Memo<Vec<Violation>> {
-    let (run, was_violated) = (use_run(), StoredValue::new(false));
-    Memo::new(move |known: Option<&Vec<Violation>>| {
-        let (view, number) = (run.view(), run.cursor());
-        let mut known = known.cloned().unwrap_or_default();
-        known.retain(|it| run.event(it.number) == Some(it.event));
-        let verdict = view.verdicts.iter().find(|it| it.is_violated());
-        let is_new = known
-            .last()
-            .is_none_or(|last| !was_violated.get_value() && last.number < number && number == run.len());
-        was_violated.set_value(verdict.is_some());
-        if let Some((verdict, event)) = verdict.zip(run.event(number)).filter(|_| is_new) {
-            known.push(Violation { number, event, reason: run.names().in_text(&verdict.reason) });
-        }
-        known
+    let (run, setup) = (use_run(), use_stage_setup());
+    let (scan, timer, rested) =
+        (StoredValue::new(Scan::default()), StoredValue::new(None), RwSignal::new(()));
+    Memo::new(move |_| {
+        rested.track();
+        let is_done =
+            run.with_timeline(|timeline| scan.try_update_value(|it| it.advance(timeline))).flatten();
+        timer.set_value((is_done == Some(false)).then(|| Timeout::new(REST_MS, move || rested.set(()))));
+        // A mark after the cursor would give away the answer to an open question.
+        let last = if setup.config().refusal.is_some() { run.cursor() } else { run.len() };
+        let named = |it: &Violation| Violation { reason: run.names().in_text(&it.reason), ..*it };
+        scan.read_value().found.iter().filter(|it| it.number <= last).map(named).collect()
     })
+}
+
+/// A replay that checks the properties after every event.
+#[derive(Default)]
+struct Scan {
+    replayer: Option<Replayer>,
+    is_violated: bool,
+    found: Vec<Violation>,
+}
+
+impl Scan {
+    /// Replays one more slice, starting over if the branch has changed. Returns `true` at the end of the branch.
+    fn advance(&mut self, timeline: &Timeline) -> bool {
+        let is_usable =
+            |it: &Replayer| it.is_prefix_of(timeline) && it.world().event_count() >= timeline.start();
+        if !self.replayer.as_ref().is_some_and(is_usable) {
+            *self = Scan::default();
+        }
+        self.found.retain(|it| it.number > timeline.start());
+        let replayer = self.replayer.get_or_insert_with(|| Replayer::skipping_forgotten(timeline));
+        let deadline = js_sys::Date::now() + SLICE_MS;
+        while let Some(event) = replayer.step(timeline) {
+            let world = replayer.world();
+            let was_violated = std::mem::replace(&mut self.is_violated, world.violation(None).is_some());
+            if self.is_violated && !was_violated {
+                let verdict = world.verdicts().into_iter().find(VerdictView::is_violated);
+                self.found.extend(verdict.map(|it| Violation {
+                    number: world.event_count(),
+                    event,
+                    reason: it.reason,
+                }));
+            }
+            if js_sys::Date::now() >= deadline {
+                return false;
+            }
+        }
+        true
+    }
 }
