@@ -1,12 +1,12 @@
 //! The sandbox's header: the situation, the number of servers, the dares, and the ways to start over and to leave.
 
 use faultline_course::Lesson;
-use faultline_player::{AttemptInput, PlaygroundInput};
+use faultline_player::{AttemptInput, Player, PlaygroundInput};
 
 use super::Sandbox;
 use crate::lesson::playground::dare_list;
 use crate::lesson::prose::blocks;
-use crate::session::{Feature, StepDirection, use_restrictions, use_view_mode};
+use crate::session::{Feature, StepDirection, use_restrictions, use_stage_effects, use_view_mode};
 use crate::shell::{Heading, MenuItem, More, Overlays, Sheet, keys, present, use_details};
 use crate::ui::widgets::{Icon, ThemeButton, focus_on, popover};
 use crate::ui::*;
@@ -144,6 +144,7 @@ fn size(sandbox: Sandbox) -> Option<View> {
     if is_hidden || sandbox.definition.read_value().sizes.is_empty() {
         return None;
     }
+    let effects = use_stage_effects();
     let is_locked = !sandbox.is_editable() || restrictions.disables(Feature::Details);
     let count = Memo::new(move |_| sandbox.definition.read_value().size_of(&sandbox.scenario.read()));
     let noun = move |is_plural: bool| sandbox.definition.read_value().counts[usize::from(is_plural)].clone();
@@ -153,7 +154,10 @@ fn size(sandbox: Sandbox) -> Option<View> {
         let resize = move |_| {
             let Some(nodes) = target() else { return };
             let scenario = sandbox.definition.read_value().resize(&sandbox.scenario.get(), nodes);
+            let has_acted = sandbox.player.test(Player::has_acted);
             match keeping_network(sandbox.run, sandbox.editor, None, || sandbox.restart(&scenario)) {
+                Ok(()) if has_acted => effects
+                    .show_remark(None, tr!("This is a new run. Undo brings back the last one").to_owned()),
                 Ok(()) => announce(text()),
                 Err(error) => notify(Severity::Warning, error.0),
             }
@@ -170,9 +174,9 @@ fn size(sandbox: Sandbox) -> Option<View> {
     };
     Some(view! {
         <div class="sandbox-size">
-            {button(tr!("Fewer servers"), "−", |sizes, count| sizes.iter().rfind(|size| **size < count))}
-            <b>{move || trn!("{n} server", "{n} servers", count.get())}</b>
-            {button(tr!("More servers"), "+", |sizes, count| sizes.iter().find(|size| **size > count))}
+            {button(tr!("Fewer {nodes}", nodes = noun(true)), "−", |sizes, count| sizes.iter().rfind(|size| **size < count))}
+            <b>{text}</b>
+            {button(tr!("More {nodes}", nodes = noun(true)), "+", |sizes, count| sizes.iter().find(|size| **size > count))}
         </div>
     })
 }

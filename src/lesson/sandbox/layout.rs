@@ -24,7 +24,12 @@ impl Sandbox {
     /// Renders the whole view, with the given playback controls.
     pub fn view(self, controls: Controls) -> View {
         let (definition, restrictions) = (self.definition.read_value(), use_restrictions());
-        Tools::provide(ClockUse::of(&definition));
+        let tools = Tools::provide(ClockUse::of(&definition));
+        // A form or a clock may belong to a machine that the next run doesn't have.
+        effect(move |_| {
+            self.refitted.track();
+            tools.choose(untrack(|| tools.chosen()));
+        });
         provide_context(self.player);
         let (panes, violations) = (use_panes(), watch_violations());
         let (is_open, is_wide) = (panes.is_open, RwSignal::new(false));

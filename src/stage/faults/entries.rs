@@ -229,9 +229,9 @@ mod tests {
     #[test]
     fn a_closed_workload_follows_the_speed_of_playback() {
         let mut config = StageConfig::default();
-        config.labels.per_second = Some(faultline_model::Duration::secs(2));
+        config.labels.per_second = Some(Duration::secs(2));
         let (clocks, names, view) = (&ClockUse::default(), &Names::default(), &build_world("gossip").view());
-        let commands = more::commands(MenuContext { clocks, names, view, config: &config, world: None });
+        let commands = commands(MenuContext { clocks, names, view, config: &config, world: None });
         assert_eq!(commands.last().unwrap(), "workload closed 1 think 2s");
     }
 

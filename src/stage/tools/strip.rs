@@ -56,7 +56,9 @@ fn Instruction() -> impl IntoView {
         }
         let about_clocks =
             Some(tools.clocks.read_value().sentence.clone()).filter(|it| is_skewing.get() && !it.is_empty());
-        about_clocks.unwrap_or_else(|| tools.obstacle(tool).unwrap_or(tool.instruction()).to_owned())
+        about_clocks
+            .map(|sentence| tr!("Tap a clock. {sentence}"))
+            .unwrap_or_else(|| tools.obstacle(tool).unwrap_or(tool.instruction()).to_owned())
     });
     let takes_requests = move || tools.run.view().nodes.iter().any(|node| !node.operations.is_empty());
     view! {

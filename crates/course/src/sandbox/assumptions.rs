@@ -105,14 +105,14 @@ fn breaches(claim: &Claim, spec: &Spec, default: &Lesson) -> Vec<(Breach, &'stat
         .filter_map(|hazard| Some((Breach::Fault(hazard.clone()), describe(hazard)?)));
     let quorums = claim.quorums.clone().map(|quorums| {
         let text = match quorums.is_byzantine {
-            true => "This run breaks the assumption that any two quorums share an honest server.",
-            false => "This run breaks the assumption that read and write quorums overlap.",
+            true => "Broken assumption: any two quorums share an honest server.",
+            false => "Broken assumption: read and write quorums overlap.",
         };
         (Breach::Quorums(quorums), text)
     });
     let size = (is_safety && claim.min_nodes > 1).then_some((
         Breach::FewerNodes(claim.min_nodes),
-        "This run breaks the assumption that there are at least {name} nodes.",
+        "Broken assumption: there are at least {name} nodes.",
     ));
     spec.info.knobs.iter().filter_map(of_knob).chain(quorums).chain(size).chain(faults).collect()
 }
@@ -120,27 +120,23 @@ fn breaches(claim: &Claim, spec: &Spec, default: &Lesson) -> Vec<(Breach, &'stat
 /// Returns the sentence for a hazard, or `None` if it only bounds the tests.
 fn describe(hazard: &Hazard) -> Option<&'static str> {
     Some(match hazard {
-        Hazard::Loss => "This run breaks the assumption that no message is lost.",
-        Hazard::Duplication => "This run breaks the assumption that no message is duplicated.",
-        Hazard::Reordering => "This run breaks the assumption that messages arrive in order.",
-        Hazard::Delay => "This run breaks the assumption that nothing is paused or delayed for long.",
-        Hazard::ClockJump => "This run breaks the assumption that the clocks agree on the time.",
-        Hazard::ClockDrift => "This run breaks the assumption that the clocks run at the same rate.",
-        Hazard::Crash => "This run breaks the assumption that no machine crashes.",
-        Hazard::CrashOf(_) => "This run breaks the assumption that {name} doesn’t crash.",
-        Hazard::MajorityDown => "This run breaks the assumption that a majority of the servers stays up.",
-        Hazard::FailedOneIn(1) => "This run breaks the assumption that at least one server never fails.",
-        Hazard::FailedOneIn(2) => "This run breaks the assumption that fewer than half of the servers fail.",
-        Hazard::FailedOneIn(_) => {
-            "This run breaks the assumption that fewer than a third of the servers fail."
-        }
-        Hazard::Restart => "This run breaks the assumption that a crashed machine stays down.",
-        Hazard::DiskLossOf(_) => {
-            "This run breaks the assumption that {name} keeps what it has saved to disk."
-        }
-        Hazard::Byzantine => "This run breaks the assumption that no machine lies.",
-        Hazard::Membership => "This run breaks the assumption that no machine joins or leaves.",
-        Hazard::Operation(_) => "This run breaks the assumption that nobody requests “{name}”.",
+        Hazard::Loss => "Broken assumption: no message is lost.",
+        Hazard::Duplication => "Broken assumption: no message is duplicated.",
+        Hazard::Reordering => "Broken assumption: messages arrive in order.",
+        Hazard::Delay => "Broken assumption: nothing is paused or delayed for long.",
+        Hazard::ClockJump => "Broken assumption: the clocks agree on the time.",
+        Hazard::ClockDrift => "Broken assumption: the clocks run at the same rate.",
+        Hazard::Crash => "Broken assumption: no machine crashes.",
+        Hazard::CrashOf(_) => "Broken assumption: {name} doesn’t crash.",
+        Hazard::MajorityDown => "Broken assumption: a majority of the servers stays up.",
+        Hazard::FailedOneIn(1) => "Broken assumption: at least one server never fails.",
+        Hazard::FailedOneIn(2) => "Broken assumption: fewer than half of the servers fail.",
+        Hazard::FailedOneIn(_) => "Broken assumption: fewer than a third of the servers fail.",
+        Hazard::Restart => "Broken assumption: a crashed machine stays down.",
+        Hazard::DiskLossOf(_) => "Broken assumption: {name} keeps what it has saved to disk.",
+        Hazard::Byzantine => "Broken assumption: no machine lies.",
+        Hazard::Membership => "Broken assumption: no machine joins or leaves.",
+        Hazard::Operation(_) => "Broken assumption: nobody requests “{name}”.",
         Hazard::Tuning | Hazard::LiveChange => return None,
     })
 }

@@ -55,8 +55,8 @@ sandbox:
   words: { roles: { infective: "" }, messages: { push: "{value}", news: "" } }
   dots: false
   before: |
-    workload closed 1 think 10s clients S1 write=news,sale,party,storm 100%
-    run until S1.store.k1.value = sale
+    workload closed 1 think 10s clients S1 write 100%
+    run until S1.store.k1.value = 2
   situations:
     - title: A server is cut off
       about: S5 has missed several updates. Heal the network, and it catches up.

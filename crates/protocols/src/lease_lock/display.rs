@@ -156,6 +156,9 @@ impl ProtocolDisplay for LeaseLock {
         } else if let Some(id) = holder.filter(|&id| !conditions.is_running(id)) {
             let text = tr!("{client} has stopped, but its lease is still running", client = global.name(id));
             SystemVerdict::new(Tone::Warn, text, &[id])
+        } else if let Some(&id) = believers.iter().find(|&&id| holder != Some(id)) {
+            let text = tr!("{client}’s lease has ended, but it doesn’t know", client = global.name(id));
+            SystemVerdict::new(Tone::Warn, text, &[id])
         } else {
             let text = match (&global.display(disk).rejected, service.grant) {
                 (Some((token, _)), _) => tr!("Storage rejected a late write with token {token}"),

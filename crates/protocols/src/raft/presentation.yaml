@@ -135,7 +135,7 @@ sandbox:
   figures: { Logs: logs, Votes: tally }
   failures: [committed-by-counting, deposed-leader-reads, two-majorities]
   title: A healthy cluster
-  about: Add an item to Ana’s list, and watch the leader copy it to every log. Then break something.
+  about: Add an item to Ana’s list, and watch the leader copy it to the logs under Figure. Then break something.
   set: { pipelining: on, give-up: on, client-timeout: 1s, heartbeat: 120ms }
   words:
     messages: { ask: "{value}", append: "{value}", store: OK, refuse: "No", not leader: Not leader }

@@ -44,19 +44,28 @@ impl Answers {
     }
 }
 
-/// Shows every campaign of the latest term. A lone one follows the campaign before it.
+/// Shows every campaign of the latest term. A lone one follows the winner of the term before it, or else a loser.
 pub(super) fn tally(global: &Global<'_>) -> Tally {
     let answered = global.displays().flat_map(|answers| answers.granted.keys().map(|key| key.0));
     let campaigns: SortedSet<Campaign> = answered.collect();
     let latest = campaigns.last().map_or(0, |campaign| campaign.0);
-    let count = campaigns.iter().filter(|campaign| campaign.0 == latest).count().max(2);
-    let recent = campaigns.iter().skip(campaigns.len().saturating_sub(count));
+    let (mut recent, earlier): (Vec<Campaign>, Vec<Campaign>) =
+        campaigns.iter().partition(|it| it.0 == latest);
+    if let ([_], Some(previous)) =
+        (&recent[..], earlier.into_iter().max_by_key(|&it| (it.0, is_elected(global, it))))
+    {
+        recent.insert(0, previous);
+    }
     let voters: Vec<NodeId> = servers(global).map(|(id, _)| id).collect();
     Tally {
         needed: Some(if global.params.unanimous { voters.len() } else { voters.len() / 2 + 1 }),
         voters,
-        rounds: recent.map(|&campaign| round(global, campaign)).collect(),
+        rounds: recent.into_iter().map(|campaign| round(global, campaign)).collect(),
     }
+}
+
+fn is_elected(global: &Global<'_>, (term, candidate): Campaign) -> bool {
+    global.ghost.leaders.get(&term).is_some_and(|it| it.leader == candidate)
 }
 
 fn round(global: &Global<'_>, (term, candidate): Campaign) -> TallyRound {
@@ -64,7 +73,7 @@ fn round(global: &Global<'_>, (term, candidate): Campaign) -> TallyRound {
         .ghost
         .duplicate_leaders
         .is_some_and(|it| it.term == term && [it.first, it.second].contains(&candidate));
-    let has_won = is_rival || global.ghost.leaders.get(&term).is_some_and(|it| it.leader == candidate);
+    let has_won = is_rival || is_elected(global, (term, candidate));
     let leads = matches!((global.node)(candidate), (Raft::Server(it), true) if it.role == Role::Leader && it.current_term == term);
     TallyRound {
         label: tr!("term {term}", term = term),

@@ -110,6 +110,26 @@ fn a_fast_lock_service_makes_two_holders() {
 }
 
 #[test]
+fn the_banner_warns_of_a_holder_that_has_outlived_its_lease() {
+    let mut demo = Demo::new("lease-lock");
+    demo.run("drift Lock +1000000ppm; run until 2 holder");
+    demo.timeline.seek(demo.timeline.cursor() - 1);
+    assert!(demo.banner().ends_with("lease has ended, but it doesn’t know"), "{}", demo.banner());
+}
+
+#[test]
+fn the_votes_keep_the_winner_of_the_previous_term() {
+    let mut demo = Demo::new("raft");
+    demo.run(
+        "partition S1 S2 S3 S4 | S5; fire S2 election; fire S5 election; run 50ms; fire S3 election; run 5ms",
+    );
+    let Some(Figure::Tally(tally)) = demo.timeline.world().figure(FigureKind::Tally) else {
+        panic!("no tally")
+    };
+    assert_eq!((&*tally.rounds[0].label, &*tally.rounds[0].result), ("term 2", "elected"));
+}
+
+#[test]
 fn the_client_follows_a_new_leader() {
     let mut demo = Demo::new("raft");
     demo.run("crash S1");
@@ -229,11 +249,11 @@ fn only_the_faults_that_a_protocol_excludes_break_an_assumption() {
     demo.run("crash A1; restart A1; skew A2 +5s; partition A1 | A2 A3; pause A3");
     assert_eq!(demo.broken(), "");
     demo.run("crash A1; restart A1 with empty disk");
-    assert_eq!(demo.broken(), "This run breaks the assumption that A1 keeps what it has saved to disk.");
+    assert_eq!(demo.broken(), "Broken assumption: A1 keeps what it has saved to disk.");
 
     let mut demo = Demo::new("snapshot");
     demo.run("tune loss to 20%");
-    assert_eq!(demo.broken(), "This run breaks the assumption that no message is lost.");
+    assert_eq!(demo.broken(), "Broken assumption: no message is lost.");
 }
 
 #[test]
