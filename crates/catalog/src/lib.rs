@@ -14,7 +14,7 @@ mod info;
 
 use std::sync::OnceLock;
 
-use faultline_chunk::{ChunkFuture, chunk, now_or_never};
+use faultline_chunk::{Chunk, Code, code, fetch_all};
 use faultline_model::{Cast, KnobError, Metadata, ProtocolDisplay};
 use faultline_sim::{AnyWorld, World};
 use faultline_sim::{Scenario, Setup};
@@ -35,13 +35,9 @@ pub mod definitions {
 macro_rules! catalog {
     ($($module:ident $protocol:ident $slug:literal;)+) => {
         static PROTOCOLS: [Entry; [$($slug),+].len()] =
-            [$(entry::<definitions::$module::$protocol>($module)),+];
-
-        $(chunk! {
-            $module: fn $module() -> &'static ProtocolFns {
-                const { &functions::<definitions::$module::$protocol>() }
-            }
-        })+
+            [$(entry::<definitions::$module::$protocol>(Source::Chunk(
+                code! { $module: ProtocolFns = functions::<definitions::$module::$protocol>() }
+            ))),+];
     };
 }
 
@@ -58,8 +54,6 @@ const ALL_TO_ALL: [&str; 7] =
     ["ben-or", "causal-broadcast", "nakamoto", "oral-messages", "pbft", "snapshot", "zookeeper"];
 const MAX_ALL_TO_ALL_NODES: u16 = 25;
 
-type FetchFn = fn() -> ChunkFuture<&'static ProtocolFns>;
-
 /// A protocol in the catalog.
 #[derive(Debug)]
 pub struct Entry {
@@ -67,8 +61,15 @@ pub struct Entry {
     pub slug: &'static str,
     /// The display name, such as "Raft". All other metadata is in the protocol's chunk; see [`describe`].
     pub name: &'static str,
-    fetch: FetchFn,
-    fetched: OnceLock<&'static ProtocolFns>,
+    source: Source,
+}
+
+/// Where a protocol's code is.
+#[derive(Debug)]
+enum Source {
+    Chunk(&'static Code<ProtocolFns>),
+    /// In the caller of [`register`].
+    Caller(&'static ProtocolFns),
 }
 
 /// The type-erased entry points of a protocol.
@@ -83,11 +84,15 @@ struct ProtocolFns {
 impl Entry {
     /// Returns the protocol's entry points. In a split build, this fails until [`fetch`] has succeeded.
     fn functions(&self) -> Result<&'static ProtocolFns, ScenarioError> {
-        if let Some(functions) = self.fetched.get() {
-            return Ok(functions);
+        match self.source {
+            Source::Chunk(code) => code.get().map_err(|_| ScenarioError::NotLoaded(self.slug)),
+            Source::Caller(functions) => Ok(functions),
         }
-        let loaded = now_or_never((self.fetch)()).and_then(Result::ok);
-        loaded.ok_or(ScenarioError::NotLoaded(self.slug))
+    }
+
+    /// Returns the chunk that [`fetch`] loads. A protocol from [`register`] has none.
+    pub fn chunk(&self) -> Option<&'static Chunk> {
+        if let Source::Chunk(code) = self.source { Some(code.chunk()) } else { None }
     }
 }
 
@@ -120,10 +125,7 @@ pub fn protocols() -> &'static [Entry] {
 /// Adds a protocol that is defined above this crate, such as the code lab's. It can be looked up by slug,
 /// but [`protocols`] doesn't list it. There is room for one: only the first call has any effect.
 pub fn register<P: ProtocolDisplay>() {
-    REGISTERED.get_or_init(|| Entry {
-        fetched: OnceLock::from(const { &functions::<P>() }),
-        ..entry::<P>(|| Box::pin(std::future::ready(Ok(const { &functions::<P>() }))))
-    });
+    REGISTERED.get_or_init(|| entry::<P>(Source::Caller(const { &functions::<P>() })));
 }
 
 /// Looks up a protocol by its slug.
@@ -139,11 +141,7 @@ pub fn find(slug: &str) -> Result<&'static Entry, ScenarioError> {
 /// succeeds.
 pub async fn fetch(slug: &str) -> Result<(), ScenarioError> {
     let entry = find(slug)?;
-    if entry.fetched.get().is_none() {
-        let functions = (entry.fetch)().await.map_err(|_| ScenarioError::NotLoaded(entry.slug))?;
-        entry.fetched.get_or_init(|| functions);
-    }
-    Ok(())
+    fetch_all(entry.chunk().as_slice()).await.map_err(|_| ScenarioError::NotLoaded(entry.slug))
 }
 
 /// Builds the initial world of a scenario. A server count of 0 selects the protocol's default.
@@ -182,8 +180,8 @@ pub fn describe_scenario(scenario: &Scenario) -> Result<ProtocolInfo, ScenarioEr
     Ok((find(&scenario.protocol)?.functions()?.describe)(&scenario.overrides))
 }
 
-const fn entry<P: ProtocolDisplay>(fetch: FetchFn) -> Entry {
-    Entry { slug: P::METADATA.slug, name: P::METADATA.name, fetch, fetched: OnceLock::new() }
+const fn entry<P: ProtocolDisplay>(source: Source) -> Entry {
+    Entry { slug: P::METADATA.slug, name: P::METADATA.name, source }
 }
 
 const fn functions<P: ProtocolDisplay>() -> ProtocolFns {

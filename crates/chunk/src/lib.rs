@@ -2,9 +2,12 @@
 //!
 //! [`chunk!`] marks a function as the entry point of a chunk. After linking, `cargo xtask build --release`
 //! moves all code that is reachable only from that function into a separate file. The first call fetches the
-//! file, so calls are asynchronous and can fail.
+//! file, so calls are asynchronous and can fail. [`code!`] is for callers that can't wait, such as the player and the
+//! scene: the page fetches their chunks ahead of time.
 //!
 //! Native builds and builds without the `split` feature are not split, and their calls complete immediately.
+
+mod code;
 
 use std::fmt;
 use std::future::Future;
@@ -14,6 +17,8 @@ use std::task::{Context, Poll, Waker};
 #[cfg(all(feature = "split", target_family = "wasm"))]
 #[doc(hidden)]
 pub use wasm_split_helpers as helpers;
+
+pub use self::code::{Chunk, Code, Table, chunks_used_by, fetch_all};
 
 /// An error from fetching a chunk, typically because the network is down or the site was redeployed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,0 +1,179 @@
+//! Code that is fetched ahead of time, and then called synchronously.
+
+use std::any::Any;
+use std::cell::RefCell;
+use std::future::poll_fn;
+use std::marker::PhantomData;
+use std::sync::OnceLock;
+use std::task::Poll;
+
+use crate::{ChunkFuture, FetchError, now_or_never};
+
+/// A chunk's table of entry points, with its type erased so that all chunks share the code that loads them.
+#[doc(hidden)]
+pub type Table = &'static (dyn Any + Send + Sync);
+
+/// The download behind a [`Code`].
+#[derive(Debug)]
+pub struct Chunk {
+    name: &'static str,
+    load: fn() -> ChunkFuture<Table>,
+    table: OnceLock<Table>,
+}
+
+impl Chunk {
+    /// Returns the chunk's name, in `snake_case`.
+    pub fn name(&self) -> &'static str {
+        self.name
+    }
+
+    /// Returns `true` if the chunk's code can be called. It always can in a build that isn't split.
+    pub fn is_loaded(&self) -> bool {
+        self.table().is_some()
+    }
+
+    /// Downloads the chunk, unless it's loaded already. A failed download can be tried again.
+    pub fn fetch(&'static self) -> ChunkFuture<()> {
+        Box::pin(async {
+            let table = (self.load)().await?;
+            self.table.get_or_init(|| table);
+            Ok(())
+        })
+    }
+
+    fn table(&self) -> Option<Table> {
+        self.table.get().copied().or_else(|| {
+            let table = now_or_never(async { (self.load)().await })?.ok()?;
+            Some(*self.table.get_or_init(|| table))
+        })
+    }
+}
+
+/// A table of entry points, of type `T`, whose code is in a chunk. Declare one with [`code!`](crate::code).
+#[derive(Debug)]
+pub struct Code<T> {
+    chunk: Chunk,
+    table_type: PhantomData<T>,
+}
+
+impl<T: Any> Code<T> {
+    #[doc(hidden)]
+    pub const fn new(name: &'static str, load: fn() -> ChunkFuture<Table>) -> Code<T> {
+        Code { chunk: Chunk { name, load, table: OnceLock::new() }, table_type: PhantomData }
+    }
+
+    /// Returns the chunk to fetch before calling [`Code::get`].
+    pub const fn chunk(&self) -> &Chunk {
+        &self.chunk
+    }
+
+    /// Returns the entry points. In a split build, this fails until the chunk has been fetched.
+    pub fn get(&self) -> Result<&'static T, FetchError> {
+        if cfg!(not(target_family = "wasm")) {
+            record_use(self.chunk.name);
+        }
+        self.chunk.table().and_then(|table| (table as &dyn Any).downcast_ref()).ok_or(FetchError)
+    }
+}
+
+/// Declares a [`Code`]: `code! { parser: static PARSER: Parser = Parser { parse } }`.
+///
+/// The value is a constant, typically a struct of function pointers. What only it refers to moves into the chunk, so a
+/// single direct call from elsewhere moves a function back. Without `static` and a name, this is an expression of type
+/// `&'static Code`.
+#[macro_export]
+macro_rules! code {
+    ($(#[$meta:meta])* $chunk:ident: $vis:vis static $name:ident: $type:ty = $table:expr) => {
+        $(#[$meta])*
+        $vis static $name: $crate::Code<$type> = {
+            $crate::entry_point!($chunk, $type, $table);
+            $crate::Code::new(stringify!($chunk), || Box::pin($chunk()))
+        };
+    };
+    ($chunk:ident: $type:ty = $table:expr) => {{
+        $crate::code! { $chunk: static CODE: $type = $table }
+        &CODE
+    }};
+}
+
+/// Defines an asynchronous function, named after the chunk, that returns its table.
+#[cfg(all(feature = "split", target_family = "wasm"))]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! entry_point {
+    ($chunk:ident, $type:ty, $table:expr) => {
+        // As in `chunk!`, the exported name is unique.
+        #[allow(unsafe_code, improper_ctypes, improper_ctypes_definitions)]
+        fn $chunk() -> impl Future<Output = Result<$crate::Table, $crate::FetchError>> {
+            #[$crate::helpers::wasm_split($chunk, fallible, wasm_split_path = $crate::helpers)]
+            fn $chunk() -> Result<$crate::Table, $crate::FetchError> {
+                static TABLE: $type = $table;
+                Ok(&TABLE)
+            }
+            $chunk()
+        }
+    };
+}
+
+#[cfg(not(all(feature = "split", target_family = "wasm")))]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! entry_point {
+    ($chunk:ident, $type:ty, $table:expr) => {
+        fn $chunk() -> impl Future<Output = Result<$crate::Table, $crate::FetchError>> {
+            static TABLE: $type = $table;
+            ::core::future::ready(Ok(&TABLE as $crate::Table))
+        }
+    };
+}
+
+/// Downloads chunks at the same time. Fails if any of them does, once the others have finished.
+pub fn fetch_all(chunks: &[&'static Chunk]) -> ChunkFuture<()> {
+    let mut pending: Vec<_> = chunks.iter().map(|chunk| chunk.fetch()).collect();
+    let mut result = Ok(());
+    Box::pin(poll_fn(move |cx| {
+        pending.retain_mut(|fetch| fetch.as_mut().poll(cx).map(|it| result = result.and(it)).is_pending());
+        if pending.is_empty() { Poll::Ready(result) } else { Poll::Pending }
+    }))
+}
+
+thread_local! {
+    /// The names for [`chunks_used_by`], while it runs.
+    static USED: RefCell<Option<Vec<&'static str>>> = const { RefCell::new(None) };
+}
+
+fn record_use(name: &'static str) {
+    USED.with_borrow_mut(|used| {
+        used.iter_mut().filter(|it| !it.contains(&name)).for_each(|it| it.push(name))
+    });
+}
+
+/// Returns the names of the chunks whose [`Code`] `action` asks for on this thread, so that a native test can check that
+/// a page would have fetched them.
+pub fn chunks_used_by(action: impl FnOnce()) -> Vec<&'static str> {
+    USED.set(Some(vec![]));
+    action();
+    USED.take().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    code! { math: static DOUBLE: fn(u32) -> u32 = |n| 2 * n }
+
+    #[test]
+    fn unsplit_code_needs_no_fetch_and_its_use_is_recorded() {
+        let double = || assert_eq!(DOUBLE.get().unwrap()(21), 42);
+        assert_eq!(chunks_used_by(|| (0..2).for_each(|_| double())), ["math"]);
+        assert!(chunks_used_by(|| assert!(DOUBLE.chunk().is_loaded())).is_empty());
+    }
+
+    #[test]
+    fn one_failed_download_fails_the_batch() {
+        static LOST: Code<u32> = Code::new("lost", || Box::pin(async { Err(FetchError) }));
+        let answer = code! { answer: u32 = 42 };
+        assert_eq!(now_or_never(fetch_all(&[LOST.chunk(), answer.chunk()])), Some(Err(FetchError)));
+        assert_eq!((LOST.get(), answer.get()), (Err(FetchError), Ok(&42)));
+    }
+}
