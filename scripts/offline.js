@@ -117,8 +117,8 @@ async function cachePage(url, page, pendingLesson) {
 /** Caches the app, the home page, all open pages, and every page that an older version had cached. */
 async function precache() {
   const cache = await caches.open(CACHE_NAME);
-  const cacheFile = async (url) => cache.put(url, (await caches.match(url)) ?? (await fetchOrThrow(url)));
-  await Promise.all(appFiles.map(cacheFile));
+  // One at a time, which leaves most of a slow connection to the open page.
+  for (const url of appFiles) await cache.put(url, (await caches.match(url)) ?? (await fetchOrThrow(url)));
   await cache.addAll(catalogs.map((url) => new Request(url, { cache: 'no-cache' })));
   const windows = await clients.matchAll({ type: 'window', includeUncontrolled: true });
   const pages = new Set([registration.scope, ...windows.map((client) => stripQueryAndFragment(client.url))]);
@@ -133,7 +133,7 @@ async function precache() {
 }
 
 async function fetchOrThrow(url) {
-  const response = await fetch(url);
+  const response = await fetch(url, { priority: 'low' });
   if (!response.ok) throw new Error(`${url}: HTTP ${response.status}`);
   return response;
 }

@@ -1,6 +1,7 @@
 // Measures lesson load times on a slow phone (1.6 Mbit/s, 150 ms latency, 4x CPU throttling) and prints
 // medians. Needs a release build.
-// Usage: `node e2e/pictures/phone.mjs [--gzip] [--pictures folder] [lesson...]`
+// Usage: `node e2e/pictures/phone.mjs [--gzip] [--baseline folder] [--from page] [--pictures folder] [lesson...]`
+// `--baseline` measures another build in the same run. `--from` first spends a while on a page, such as `/`.
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { extname, join } from 'node:path';
@@ -9,6 +10,8 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { chromium, devices } from '@playwright/test';
 
 const ROUNDS = 3;
+/** The time spent on the page of `--from`. */
+const READING_MS = 12_000;
 const TYPES = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css', '.wasm': 'application/wasm', '.svg': 'image/svg+xml' };
 const NETWORK = { offline: false, latency: 150, downloadThroughput: 200_000, uploadThroughput: 93_750 };
 
@@ -23,25 +26,29 @@ export async function serve(folder, encoding) {
     const file = join(folder, new URL(url, 'http://host').pathname.replace(/\/$/, '/index.html'));
     if (!existsSync(file)) return response.writeHead(404).end();
     if (!cache.has(file)) cache.set(file, compress(file));
-    response.writeHead(200, { 'Content-Type': TYPES[extname(file)] ?? 'text/plain', 'Content-Encoding': encoding }).end(cache.get(file));
+    // GitHub Pages lets browsers keep every file for ten minutes.
+    const headers = { 'Content-Type': TYPES[extname(file)] ?? 'text/plain', 'Content-Encoding': encoding, 'Cache-Control': 'max-age=600' };
+    response.writeHead(200, headers).end(cache.get(file));
   });
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve).unref());
   return `http://127.0.0.1:${server.address().port}/`;
 }
 
 /**
- * Loads `url` with a cold cache. Returns the milliseconds until the first paint and until the selector
- * `ready` matches, and the kilobytes downloaded by then. If `interact` is given, it runs during the load, and
+ * Loads `url` with a cold cache, or after reading the page `from`. Returns the milliseconds until the first paint, until
+ * the selector `ready` matches and until `faultline.lesson()` answers, and the kilobytes downloaded when ready. If `interact` is given, it runs during the load, and
  * `frames` holds a timestamped screencast.
  */
-export async function visit(browser, url, ready, { slow = true, interact } = {}) {
-  const page = await browser.newPage({ ...devices['Pixel 7'], viewport: { width: 390, height: 844 }, deviceScaleFactor: 1 });
+export async function visit(browser, url, ready, { slow = true, from, interact } = {}) {
+  // A service worker's downloads would escape the throttling.
+  const page = await browser.newPage({ ...devices['Pixel 7'], viewport: { width: 390, height: 844 }, deviceScaleFactor: 1, serviceWorkers: 'block' });
   const cdp = await page.context().newCDPSession(page);
   if (slow) {
     await cdp.send('Network.enable');
     await cdp.send('Network.emulateNetworkConditions', NETWORK);
     await cdp.send('Emulation.setCPUThrottlingRate', { rate: 4 });
   }
+  if (from) await Promise.all([page.goto(from, { waitUntil: 'networkidle' }), page.waitForTimeout(slow ? READING_MS : 0)]);
   const frames = [];
   cdp.on('Page.screencastFrame', ({ data, metadata, sessionId }) => {
     frames.push({ at: metadata.timestamp * 1000, data });
@@ -49,35 +56,36 @@ export async function visit(browser, url, ready, { slow = true, interact } = {})
   });
   if (interact) await cdp.send('Page.startScreencast', { format: 'jpeg' });
   await page.addInitScript((ready) => {
-    globalThis.readyAt = new Promise((resolve) => {
-      const poll = () => (document.querySelector(ready) ? resolve(performance.now()) : requestAnimationFrame(poll));
+    const when = (isDone) => new Promise((resolve) => {
+      const poll = () => (isDone() ? resolve(performance.now()) : requestAnimationFrame(poll));
       poll();
     });
+    globalThis.milestones = Promise.all([when(() => document.querySelector(ready)), when(() => globalThis.faultline?.lesson())]);
   }, ready);
   await page.goto(url, { waitUntil: 'commit' });
   await interact?.(page);
   const metrics = await page.evaluate(async () => {
-    const ready = await globalThis.readyAt;
+    const [ready, api] = await globalThis.milestones;
     await new Promise((resolve) => setTimeout(resolve, 300));
     const loaded = ['navigation', 'resource'].flatMap((type) => performance.getEntriesByType(type));
-    const bytes = loaded.filter(({ responseEnd }) => responseEnd <= ready).reduce((sum, file) => sum + file.encodedBodySize, 0);
+    const bytes = loaded.filter((file) => file.responseEnd <= ready && file.transferSize > 0).reduce((sum, file) => sum + file.encodedBodySize, 0);
     const [paint] = performance.getEntriesByName('first-contentful-paint');
-    return { timeOrigin: performance.timeOrigin, paint: paint?.startTime, ready, kilobytes: bytes / 1000 };
+    return { timeOrigin: performance.timeOrigin, paint: paint?.startTime, ready, api, kilobytes: bytes / 1000 };
   });
   await page.close();
   return { ...metrics, frames: frames.map(({ at, data }) => ({ at: at - metrics.timeOrigin, data })) };
 }
 
 /**
- * Prints one row per `[name, url, ready]`. Visits are interleaved, so that machine noise affects all pages
+ * Prints one row per `[name, url, ready, from]`. Visits are interleaved, so that machine noise affects all pages
  * equally.
  */
 export async function compare(browser, pages) {
   const visits = pages.map(() => ({ quick: [], slow: [] }));
   for (let round = 0; round < ROUNDS; round++) {
-    for (const [index, [, url, ready]] of pages.entries()) {
-      visits[index].quick.push(await visit(browser, url, ready, { slow: false }));
-      visits[index].slow.push(await visit(browser, url, ready));
+    for (const [index, [, url, ready, from]] of pages.entries()) {
+      visits[index].quick.push(await visit(browser, url, ready, { slow: false, from }));
+      visits[index].slow.push(await visit(browser, url, ready, { from }));
     }
   }
   const median = (samples, metric) => Math.round(samples.map((sample) => sample[metric]).sort((a, b) => a - b)[samples.length >> 1]);
@@ -85,6 +93,7 @@ export async function compare(browser, pages) {
     'KB': median(slow, 'kilobytes'),
     'ready, unthrottled (ms)': median(quick, 'ready'),
     'ready, phone (ms)': median(slow, 'ready'),
+    'API, phone (ms)': median(slow, 'api'),
     'first paint, phone (ms)': median(slow, 'paint'),
   }])));
 }
@@ -112,10 +121,15 @@ async function saveFilmstrip(browser, url, path) {
 export const APP_READY = 'html:not(.first) body > .app .lesson-step-title';
 
 if (process.argv[1] === import.meta.filename) {
-  const options = { gzip: { type: 'boolean' }, pictures: { type: 'string' } };
+  const options = { gzip: { type: 'boolean' }, baseline: { type: 'string' }, from: { type: 'string' }, pictures: { type: 'string' } };
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const site = await serve(join(import.meta.dirname, '..', '..', 'dist'), values.gzip ? 'gzip' : 'br');
-  const pages = (positionals.length > 0 ? positionals : ['message-loss']).map((slug) => [slug, `${site}lesson/${slug}/`, APP_READY]);
+  const pages = [];
+  for (const [suffix, folder] of [['', join(import.meta.dirname, '..', '..', 'dist')], ['-baseline', values.baseline]]) {
+    if (!folder) continue;
+    const site = await serve(folder, values.gzip ? 'gzip' : 'br');
+    const from = values.from && new URL(values.from, site).href;
+    for (const slug of positionals.length > 0 ? positionals : ['message-loss']) pages.push([slug + suffix, `${site}lesson/${slug}/`, APP_READY, from]);
+  }
   const browser = await chromium.launch({ executablePath: process.env.FAULTLINE_CHROME ?? '/usr/bin/chromium', args: ['--disable-gpu'] });
   await compare(browser, pages);
   for (const [slug, url] of values.pictures ? pages : []) await saveFilmstrip(browser, url, join(values.pictures, `${slug}.png`));

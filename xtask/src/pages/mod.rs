@@ -155,7 +155,8 @@ fn write_documents(
     let script = |name: &str| fs::read_to_string(root().join("scripts").join(name));
     let visit = script("visit.js")?
         + &format!("if (globalThis.document) trackVisit(() => import(\"./{failure_script}\"));\n");
-    let prefix = visit + &offer + modules + &script("translated.js")?;
+    let prefetch = if release { script("prefetch.js")? } else { String::new() };
+    let prefix = visit + &offer + modules + &script("translated.js")? + &prefetch;
     let suffix = handout::loader(&handout) + &if release { offline::registration() } else { String::new() };
     let template = assets::move_inline_script(&html, dist, &prefix, &suffix)?;
     for page in pages {

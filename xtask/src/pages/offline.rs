@@ -19,10 +19,11 @@ const UNREGISTER_SCRIPT: &str = "addEventListener('install', () => skipWaiting()
     addEventListener('activate', (event) => event.waitUntil(registration.unregister()));\n";
 
 /// Returns the start-script snippet that registers the service worker. It waits a few seconds so as not to
-/// compete with the page's own downloads, and skips iframes, where storage may be blocked.
+/// compete with the page's own downloads, and skips iframes, where storage may be blocked. The worker downloads
+/// the whole app, so it also skips browsers that ask to save data.
 pub fn registration() -> String {
     format!(
-        "if (globalThis.document && top === window && navigator.serviceWorker) \
+        "if (globalThis.document && top === window && navigator.serviceWorker && !navigator.connection?.saveData) \
          setTimeout(() => navigator.serviceWorker.register(\"{FILE_NAME}\").catch(() => {{}}), 4000);\n"
     )
 }
