@@ -114,7 +114,7 @@ impl Casting {
         }
     }
 
-    /// Returns `true` if any node is drawn as a screen, which takes [`crate::fetch_screens`].
+    /// Returns `true` if any node is drawn as a screen.
     pub fn has_screens(&self) -> bool {
         self.parts.iter().any(|(_, part)| part.screen.is_some())
     }

@@ -8,7 +8,7 @@ use faultline_model::NodeId;
 use crate::geometry::{Point, Rect, point, rect};
 use crate::mark::{Pen, Shape};
 use crate::wire::Wire;
-use crate::{Item, Key, Layout, Link, Scene};
+use crate::{Item, Key, Layout, Scene};
 
 /// The most nodes between which a crack is drawn. In a crowd, there is no room for one.
 const MAX_NODES: usize = 12;
@@ -27,8 +27,7 @@ pub(crate) struct Crack {
 impl Crack {
     pub fn new(layout: &Layout, scene: &Scene) -> Crack {
         let mut crack = Crack::default();
-        if scene.nodes.len() > MAX_NODES || !scene.hosted.is_empty() || !scene.links.iter().any(Link::is_dead)
-        {
+        if scene.nodes.len() > MAX_NODES || !scene.hosted.is_empty() {
             return crack;
         }
         let index = |id: NodeId| layout.cards.iter().position(|slot| slot.id == id);

@@ -8,11 +8,12 @@ use faultline_model::{
 use faultline_sim::{AnyWorld, InFlightMessage, LinkView, NodeView, Status, WorldView};
 
 use crate::card::is_harmful;
+use crate::chunks::TOOLS;
 use crate::figure::renderer;
 use crate::messages::{MAX_ENVELOPES, MAX_MESSAGE_ITEMS};
 use crate::{
     Casting, Clocks, Dial, Face, Gesture, Link, Message, Node, Overlay, Part, Place, Queue, Row, Scene,
-    Target, Timer, Tone, Travel, Value, screen, tools,
+    Target, Timer, Tone, Travel, Value, screen,
 };
 
 /// The queue length at which a node looks overloaded.
@@ -150,6 +151,7 @@ fn describe_node(
 
     let is_running = face != Face::Crashed;
     let dial = dial(view, casting, overlay);
+    let tools = if casting.has_tools { TOOLS.get().ok() } else { None };
     let takes_tools = casting.has_tools && casting.takes_tools(view);
     let is_timer_essential = if casting.has_tools {
         takes_tools
@@ -182,7 +184,7 @@ fn describe_node(
             until: timer.due,
         }),
         dial,
-        clock_badge: if casting.has_tools { tools::clock_badge(view, dial.is_some()) } else { String::new() },
+        clock_badge: tools.map(|it| (it.clock_badge)(view, dial.is_some())).unwrap_or_default(),
         takes_tools,
         outline,
         tappable: overlay.tappable.contains(&Target::Node(view.node)),

@@ -35,9 +35,7 @@ mod suspicion;
 mod tally;
 mod vectors;
 
-use std::sync::OnceLock;
-
-use faultline_chunk::{ChunkFuture, FetchError, chunk, now_or_never};
+use faultline_chunk::{Chunk, Code, code};
 use faultline_model::{Card, Figure, FigureKind};
 
 pub(crate) use self::hosting::HostedNodes;
@@ -70,11 +68,9 @@ pub(crate) struct Renderer {
     pub draw_plot: fn(Style, &Figure, &FigureNeeds, Rect, f64) -> Option<Pen>,
 }
 
-/// Declares [`Family`] and its chunks. A line is `family: kinds => module in chunk "the chunk's file name"`.
+/// Declares [`Family`] and its chunks. A line is `family: kinds => module in chunk`.
 macro_rules! families {
-    ($($(#[$doc:meta])* $family:ident: $kind:ident $(| $other:ident)* => $module:ident in $chunk:ident $name:literal,)+) => {
-        $(chunk! { $chunk: fn $chunk() -> &'static Renderer { &$module::RENDERER } })+
-
+    ($($(#[$doc:meta])* $family:ident: $($kind:ident)|+ => $module:ident in $chunk:ident,)+) => {
         /// The kinds of figure that share a chunk. Unless noted, they are drawn on a panel beside the cards.
         #[derive(Clone, Copy, PartialEq)]
         enum Family {
@@ -82,24 +78,17 @@ macro_rules! families {
         }
 
         impl Family {
-            /// One kind from each family.
-            const REPRESENTATIVES: &[FigureKind] = &[$(FigureKind::$kind),+];
+            const ALL: &[Family] = &[$(Family::$family),+];
 
             fn of(kind: FigureKind) -> Family {
                 match kind {
-                    $(FigureKind::$kind $(| FigureKind::$other)* => Family::$family,)+
+                    $($(FigureKind::$kind)|+ => Family::$family,)+
                 }
             }
 
-            fn chunk_name(self) -> &'static str {
+            fn code(self) -> &'static Code<&'static Renderer> {
                 match self {
-                    $(Family::$family => $name,)+
-                }
-            }
-
-            fn load(self) -> ChunkFuture<&'static Renderer> {
-                match self {
-                    $(Family::$family => $chunk(),)+
+                    $(Family::$family => code! { $chunk: &'static Renderer = &$module::RENDERER },)+
                 }
             }
         }
@@ -108,69 +97,44 @@ macro_rules! families {
 
 families! {
     /// Docked beside a column of cards.
-    Logs: Logs => logs in stage_logs "stage-logs",
+    Logs: Logs => logs in stage_logs,
     /// Docked, like logs.
-    Tally: Tally => tally in stage_tallies "stage-tallies",
-    Locks: Locks => locks in stage_locks "stage-locks",
-    Letters: Letters => letters in stage_letters "stage-letters",
-    Lanes: Lanes => lanes in stage_lanes "stage-lanes",
-    Graph: Graph => graph in stage_graphs "stage-graphs",
+    Tally: Tally => tally in stage_tallies,
+    Locks: Locks => locks in stage_locks,
+    Letters: Letters => letters in stage_letters,
+    Lanes: Lanes => lanes in stage_lanes,
+    Graph: Graph => graph in stage_graphs,
     /// Plots with numeric axes.
-    Chart: Curve | Histogram | Suspicion | Pulses => chart in stage_charts "stage-charts",
+    Chart: Curve | Histogram | Suspicion | Pulses => chart in stage_charts,
     /// Diagrams of a fixed size, about the calls between nodes.
-    Calls: Tree | Breaker => calls in stage_calls "stage-calls",
+    Calls: Tree | Breaker => calls in stage_calls,
     /// Docked in front of a column of cards.
-    Queues: Queues => queues in stage_queues "stage-queues",
-    Limits: Limits => limits in stage_limits "stage-limits",
-    Stamps: Stamps => stamps in stage_stamps "stage-stamps",
-    Intervals: Intervals => intervals in stage_intervals "stage-intervals",
-    Events: Events => events in stage_events "stage-events",
-    Vectors: Vectors => vectors in stage_vectors "stage-vectors",
-    Meeting: Meeting => meeting in stage_meetings "stage-meetings",
+    Queues: Queues => queues in stage_queues,
+    Limits: Limits => limits in stage_limits,
+    Stamps: Stamps => stamps in stage_stamps,
+    Intervals: Intervals => intervals in stage_intervals,
+    Events: Events => events in stage_events,
+    Vectors: Vectors => vectors in stage_vectors,
+    Meeting: Meeting => meeting in stage_meetings,
     /// Drawn with nodes in it, in place of their cards. These figures scale to fill any room.
-    Hosting: Ring | Network => hosting in stage_rings "stage-rings",
+    Hosting: Ring | Network => hosting in stage_rings,
     /// Drawn behind the cards.
-    Backdrop: Sets => backdrop in stage_backdrops "stage-backdrops",
+    Backdrop: Sets => backdrop in stage_backdrops,
 }
 
-/// The code of each [`Family`], once fetched.
-static RENDERERS: [OnceLock<&'static Renderer>; Family::REPRESENTATIVES.len()] =
-    [const { OnceLock::new() }; _];
-
-/// Returns the name of the chunk that draws figures of this kind.
-pub fn figure_chunk(kind: FigureKind) -> &'static str {
-    Family::of(kind).chunk_name()
+/// Returns the chunk that draws figures of this kind.
+pub fn figure_chunk(kind: FigureKind) -> &'static Chunk {
+    Family::of(kind).code().chunk()
 }
 
-/// Loads the code that draws a kind of figure. In a split build, scenes have no such figure until this succeeds.
-///
-/// # Errors
-///
-/// Fails if the chunk can't be downloaded.
-pub async fn fetch_figure(kind: FigureKind) -> Result<(), FetchError> {
-    let renderer = Family::of(kind).load().await?;
-    RENDERERS[Family::of(kind) as usize].get_or_init(|| renderer);
-    Ok(())
-}
-
-/// Loads the code for every kind of figure, and for screens.
-///
-/// # Errors
-///
-/// Fails if a chunk can't be downloaded.
-pub async fn fetch_all_figures() -> Result<(), FetchError> {
-    for &kind in Family::REPRESENTATIVES {
-        fetch_figure(kind).await?;
-    }
-    crate::fetch_screens().await
+/// Returns the chunk of every family.
+pub(crate) fn chunks() -> Vec<&'static Chunk> {
+    Family::ALL.iter().map(|family| family.code().chunk()).collect()
 }
 
 /// Returns the code for a kind of figure, or `None` if it hasn't been fetched.
 pub(crate) fn renderer(kind: FigureKind) -> Option<&'static Renderer> {
-    if RENDERERS[Family::of(kind) as usize].get().is_none() {
-        now_or_never(fetch_figure(kind))?.ok()?;
-    }
-    RENDERERS[Family::of(kind) as usize].get().copied()
+    Family::of(kind).code().get().ok().copied()
 }
 
 /// The largest extent of a figure during a run. Widths are in ems.

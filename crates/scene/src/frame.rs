@@ -5,6 +5,7 @@ use faultline_model::{Duration, Figure, Hue, MsgId, NodeId, Time, format};
 
 use crate::art::MACHINE_SHARE;
 use crate::card::{Detail, Form, Gauge, Reading};
+use crate::chunks::{GREMLIN, MOVES, PARTITIONS, TOOLS};
 use crate::crack::Crack;
 use crate::figure::renderer;
 use crate::geometry::{Point, Rect, arc, point};
@@ -15,7 +16,7 @@ use crate::props::Button;
 use crate::wire::{Wire, interpolate};
 use crate::{
     Canvas, Clocks, Face, Font, Gesture, Handle, Layout, Link, MIN_HANDLE_DISTANCE, Message, Node, Scene,
-    Staging, Target, annotations, buttons, clock_face, controls, messages, plan, screen, waiting,
+    Staging, Target, Travel, annotations, buttons, clock_face, controls, messages, plan, screen, waiting,
 };
 
 /// The margin around each part of [`Item::ink`].
@@ -239,7 +240,6 @@ impl Item {
 pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     let mut frame = Frame { width: layout.canvas.width, height: layout.canvas.height, ..Frame::default() };
     (frame.misfit, frame.shares_cards) = (layout.misfit, scene.has_tools);
-    frame.crack = Crack::new(layout, scene);
     frame.draw_background(layout);
     let annotations = annotations::items(layout, scene);
     let mut adjusted_layout = None;
@@ -256,7 +256,12 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     if layout.figure.is_none() {
         frame.items.append(&mut figure_items);
     }
-    frame.items.extend(frame.crack.item(layout));
+    if scene.links.iter().any(Link::is_dead)
+        && let Ok(partitions) = PARTITIONS.get()
+    {
+        frame.crack = (partitions.trace_crack)(layout, scene);
+        frame.items.extend((partitions.crack_item)(&frame.crack, layout));
+    }
     let behind = frame.items.len();
     frame.draw_nodes(layout, scene);
     let cards = frame.items.split_off(behind);
@@ -264,17 +269,25 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     frame.items.extend(cards);
     frame.knobs.extend(figure_items.iter().filter_map(track_stops));
     frame.items.extend(figure_items);
-    frame.draw_node_handles(layout, scene, &annotations);
-    if scene.has_tools {
-        frame.draw_tools(layout, scene, &annotations);
+    if !scene.handles.is_empty()
+        && let Ok(moves) = MOVES.get()
+    {
+        (moves.draw_node_handles)(&mut frame, layout, scene, &annotations);
+    }
+    if scene.has_tools
+        && let Ok(tools) = TOOLS.get()
+    {
+        (tools.draw)(&mut frame, layout, scene, &annotations);
     }
     frame.adjusted_layout = adjusted_layout;
     frame.items.extend(annotations);
     frame.draw_network_handles(layout, scene);
     frame.draw_reasons(layout, scene);
     frame.advance(layout, scene, time_us);
-    if let Some(gremlin) = &scene.gremlin {
-        frame.draw_gremlin(layout, gremlin);
+    if let Some(gremlin) = &scene.gremlin
+        && let Ok(draw) = GREMLIN.get()
+    {
+        draw(&mut frame, layout, gremlin);
     }
     frame
 }
@@ -430,12 +443,22 @@ impl Frame {
     fn draw_network_handles(&mut self, layout: &Layout, scene: &Scene) {
         let layout = self.adjusted_layout.as_deref().unwrap_or(layout);
         self.obstacles = self.items.iter().filter(|item| item.is_solid).map(|item| item.bounds).collect();
-        if scene.has_tools {
-            self.obstacles = self.tight_obstacles();
+        if scene.has_tools
+            && let Ok(tools) = TOOLS.get()
+        {
+            self.obstacles = (tools.tight_obstacles)(self);
         }
-        self.items.extend(buttons::items(layout, scene, self.crack.line(), &mut self.obstacles));
+        if buttons::find(scene, &[Gesture::Partition, Gesture::Heal]).is_some()
+            && let Ok(partitions) = PARTITIONS.get()
+        {
+            self.items.extend((partitions.buttons)(layout, scene, self.crack.line(), &mut self.obstacles));
+        }
         self.waiting = self.items.extract_if(.., |item| layout.figure_messages.contains(&item.key)).collect();
-        self.waiting.extend(waiting::items(layout, scene, &mut self.obstacles));
+        if scene.messages.iter().any(|it| matches!(it.travel, Travel::Waiting(_)))
+            && let Ok(moves) = MOVES.get()
+        {
+            self.waiting.extend((moves.waiting_items)(layout, scene, &mut self.obstacles));
+        }
     }
 
     fn draw_links(&mut self, layout: &Layout, scene: &Scene, cards: &[Item], mut obstacles: Vec<Rect>) {
@@ -562,7 +585,7 @@ impl Frame {
         }
     }
 
-    fn draw_node_handles(&mut self, layout: &Layout, scene: &Scene, annotations: &[Item]) {
+    pub(crate) fn draw_node_handles(&mut self, layout: &Layout, scene: &Scene, annotations: &[Item]) {
         for handle in scene.handles.iter().filter(|it| scene.vertex_of(it.gesture, &it.text).is_none()) {
             let is_tool = scene.has_tools && handle.is_machine_fault();
             let Some(id) = handle.gesture.node().filter(|_| !is_tool) else { continue };

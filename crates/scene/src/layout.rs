@@ -15,12 +15,13 @@ pub(crate) use self::dock::{Dock, DockNeeds};
 use self::network::Flaws;
 use crate::bubble_slots::BubbleSlots;
 use crate::card::{self, Size};
+use crate::chunks::{MOVES, TWO_SITES};
 use crate::figure::{self, FigureNeeds, HostedNodes};
 use crate::geometry::{Point, Rect, rect};
 use crate::props::Button;
 use crate::requirements::{LinkNeeds, MANY_MESSAGES, NodeNeeds};
 use crate::screen::{self, ScreenSize};
-use crate::waiting::{self, WaitingArea};
+use crate::waiting::WaitingArea;
 use crate::wire::{self, Wire};
 use crate::{Arrangement, Canvas, Font, Key, Link, Message, Note, Requirements, legend};
 
@@ -347,7 +348,11 @@ impl<'n> Composer<'n> {
                 (*self.arrangement != Arrangement::Auto && !is_empty).then(|| self.arrangement.slug());
         }
         wire::add_arcs(&mut layout, self.needs);
-        waiting::reserve_areas(&mut layout, &self.needs.waiting_areas);
+        if !self.needs.waiting_areas.is_empty()
+            && let Ok(moves) = MOVES.get()
+        {
+            (moves.reserve_areas)(&mut layout, &self.needs.waiting_areas);
+        }
         layout
     }
 
@@ -367,7 +372,12 @@ impl<'n> Composer<'n> {
                 let docked = self.needs.figure.as_ref().filter(|it| it.is_docked());
                 docked.and_then(|it| (figure::renderer(it.kind)?.dock)(self, it))
             }
-            Arrangement::Sites => screen::renderer().and_then(|it| (it.two_sites)(self)),
+            Arrangement::Sites
+                if self.needs.figure.is_some() && self.needs.nodes.iter().any(NodeNeeds::has_screen) =>
+            {
+                TWO_SITES.get().ok().and_then(|two_sites| two_sites(self))
+            }
+            Arrangement::Sites => None,
             _ => self.network(),
         };
         layout.unwrap_or_else(|| Layout { flaws: Flaws::nothing_fits(), ..self.empty_layout() })

@@ -9,6 +9,8 @@
 //! 3. [`frame`] draws a scene in a layout as keyed [`Item`]s with known bounds.
 //! 4. [`check`] lists a frame's [`Defect`]s, and [`Frame::to_svg`] serializes it.
 //!
+//! In a split build, a stage lacks whatever is drawn by a chunk that hasn't been fetched. See [`chunks_for`].
+//!
 //! The crate knows nothing about browsers or lessons. Colors are defined by `style/scene.css`.
 
 mod annotations;
@@ -20,6 +22,7 @@ mod canvas;
 mod card;
 mod casting;
 mod check;
+mod chunks;
 mod clock_face;
 mod continuity;
 mod controls;
@@ -58,10 +61,11 @@ pub use arrangement::{Arrangement, ArrangementError, NodeMap, NodePosition, Regi
 pub use canvas::{Canvas, MAIN_WINDOWS, WINDOWS, Window, WindowMode};
 pub use casting::{Casting, Clocks, Part};
 pub use check::{Defect, MIN_TEXT_SIZE, check};
+pub use chunks::{Feature, all_chunks, chunks_for, common_chunks};
 pub use continuity::{Planner, keeps_formation};
 pub use describe::describe;
 pub use faultline_model::Tone;
-pub use figure::{fetch_all_figures, fetch_figure, figure_chunk, is_panel_figure, panel_figure};
+pub use figure::{figure_chunk, is_panel_figure, panel_figure};
 pub use frame::{Frame, Item, Key, Particle, frame};
 pub use geometry::{Point, Rect};
 pub use gremlin::{Gremlin, Mood};
@@ -77,7 +81,7 @@ pub use scene::{
     Banner, Dial, Drag, Face, Link, Message, Node, Note, Overlay, Place, Queue, Row, Scene, Staging, Target,
     Timer, Travel, Value,
 };
-pub use screen::{App, DeviceKind, SCREEN_CHUNK, Screen, ScreenSpec, fetch_screens};
+pub use screen::{App, DeviceKind, Screen, ScreenSpec};
 pub use svg::{Px, hue_name};
 pub use text::{Font, Weight};
 pub use tip::Tip;

@@ -5,6 +5,7 @@ use std::cmp::Ordering;
 use faultline_model::Prominence;
 use faultline_sim::Loss;
 
+use crate::chunks::TOOLS;
 use crate::crack::Crack;
 use crate::envelope::Envelope;
 use crate::geometry::{Point, Rect, point};
@@ -49,13 +50,20 @@ pub(crate) fn place(
             break;
         }
     }
-    if scene.has_tools {
-        for index in 0..traffic.items.len() {
-            let button = traveling_drop_button(layout, scene, &traffic.items[index], &traffic.items);
-            traffic.items.extend(button);
-        }
+    if scene.has_tools
+        && let Ok(tools) = TOOLS.get()
+    {
+        (tools.add_drop_buttons)(layout, scene, &mut traffic.items);
     }
     traffic
+}
+
+/// Adds the ✕ of each moving message among `items` that can be dropped.
+pub(crate) fn add_drop_buttons(layout: &Layout, scene: &Scene, items: &mut Vec<Item>) {
+    for index in 0..items.len() {
+        let button = traveling_drop_button(layout, scene, &items[index], items);
+        items.extend(button);
+    }
 }
 
 /// Returns the ✕ of a moving message, if it can be dropped. It takes the corner where it covers the fewest `others`.

@@ -11,9 +11,7 @@ mod entries;
 mod inset;
 mod shell;
 
-use std::sync::OnceLock;
-
-use faultline_chunk::{FetchError, chunk, now_or_never};
+use faultline_chunk::code;
 use faultline_model::{EntryState, Hue};
 use faultline_sim::{AnyWorld, NodeView};
 use schemars::JsonSchema;
@@ -21,12 +19,9 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::device::{Device, LARGE_SIZES, SIZES, ScreenNeeds, ScreenSize};
 pub(crate) use self::inset::Vacancy;
-use crate::layout::{CardSlot, Composer};
+use crate::layout::CardSlot;
 use crate::mark::Pen;
-use crate::{Casting, Item, Layout, Node, Picture, Rect, Scene};
-
-/// The name of the chunk that draws screens.
-pub const SCREEN_CHUNK: &str = "stage-screens";
+use crate::{Casting, Item, Node, Picture, Rect, Scene};
 
 /// The app on a user's screen, and its wording.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -137,41 +132,20 @@ pub(crate) struct Renderer {
     pub draw_app: fn(&Node, &CardSlot, &Scene) -> Option<Item>,
     /// Draws a whole screen in the area of a figure that hosts its node, and shrinks the area to make room.
     pub draw_inset: fn(&Node, &mut Rect, Vacancy) -> Option<Item>,
-    /// Lays out two users, each with a server of their own.
-    pub two_sites: fn(&Composer<'_>) -> Option<Layout>,
 }
 
-chunk! {
-    stage_screens: fn load_screens() -> &'static Renderer {
-        &Renderer {
-            describe: contents::describe,
-            draw_shell: shell::draw,
-            draw_app: apps::draw,
-            draw_inset: inset::draw,
-            two_sites: |composer| composer.two_sites(),
-        }
+code! {
+    stage_screens: pub(crate) static RENDERER: Renderer = Renderer {
+        describe: contents::describe,
+        draw_shell: shell::draw,
+        draw_app: apps::draw,
+        draw_inset: inset::draw,
     }
-}
-
-static RENDERER: OnceLock<&'static Renderer> = OnceLock::new();
-
-/// Loads the code that draws screens. In a split build, nodes keep their drawings until this succeeds.
-///
-/// # Errors
-///
-/// Fails if the chunk can't be downloaded.
-pub async fn fetch_screens() -> Result<(), FetchError> {
-    let renderer = load_screens().await?;
-    RENDERER.get_or_init(|| renderer);
-    Ok(())
 }
 
 /// Returns the screens' code, or `None` if it hasn't been fetched.
 pub(crate) fn renderer() -> Option<&'static Renderer> {
-    if RENDERER.get().is_none() {
-        now_or_never(fetch_screens())?.ok()?;
-    }
-    RENDERER.get().copied()
+    RENDERER.get().ok()
 }
 
 impl App {

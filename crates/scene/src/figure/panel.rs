@@ -34,7 +34,7 @@ pub fn is_panel_figure(kind: FigureKind) -> bool {
 
 /// Draws a figure alone, `width` pixels wide and as high as it needs to be.
 ///
-/// Returns `None` if the world has no such figure, if it belongs on the stage, or before [`crate::fetch_figure`].
+/// Returns `None` if the world has no such figure, if it belongs on the stage, or without its [`crate::figure_chunk`].
 pub fn panel_figure(
     view: &WorldView,
     world: &dyn AnyWorld,

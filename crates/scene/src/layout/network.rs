@@ -9,6 +9,7 @@ use faultline_model::NodeId;
 use super::pattern::Pattern;
 use super::{CardSlot, Composer, Layout, REGION_CAPTION_HEIGHT};
 use crate::card::{self, CROWD_STYLES, Detail, Form, Size, Style};
+use crate::chunks::MOVES;
 use crate::figure::{self, FigureNeeds};
 use crate::geometry::Rect;
 use crate::props::Button;
@@ -423,7 +424,12 @@ impl Composer<'_> {
                 usize::from(is_abreast) + usize::from(travel < self.canvas.width * MIN_TRAVEL_SHARE);
         }
         if layout.flaws < limit {
-            layout.flaws.stranded_messages = waiting::unplaced_count(&layout, &self.needs.waiting_areas);
+            if !self.needs.waiting_areas.is_empty()
+                && let Ok(moves) = MOVES.get()
+            {
+                layout.flaws.stranded_messages =
+                    (moves.unplaced_area_count)(&layout, &self.needs.waiting_areas);
+            }
             annotations::reserve_note_slots(&mut layout, self.needs);
             layout.flaws.displaces_note =
                 !self.canvas.is_phone() && layout.notes.len() < self.needs.notes.len();

@@ -1,6 +1,7 @@
 //! Tests of the layout and the frame check, on hand-made and random scenes.
 
 mod backdrops;
+mod chunks;
 mod figures;
 mod fixtures;
 mod handles;

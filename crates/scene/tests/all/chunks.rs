@@ -1,0 +1,28 @@
+//! Tests that a stage asks only for the chunks of what is on it.
+
+use faultline_chunk::chunks_used_by;
+use faultline_model::NodeId;
+use faultline_scene::{Feature, Gesture, Gremlin, Handle, Scene, Travel};
+
+use crate::{fixtures, phone};
+
+fn chunks_after(change: impl FnOnce(&mut Scene)) -> Vec<&'static str> {
+    let (staging, mut scene) = fixtures::pair();
+    change(&mut scene);
+    chunks_used_by(|| _ = staging.still(&scene, phone()))
+}
+
+#[test]
+fn a_plain_stage_needs_no_chunk() {
+    assert!(chunks_after(|_| {}).is_empty());
+}
+
+#[test]
+fn each_feature_needs_only_its_own_chunk() {
+    let only = |feature: Feature| [feature.chunk().name()];
+    let crash = Handle::new(Gesture::Crash(NodeId(0)));
+    assert_eq!(chunks_after(|it| it.handles.push(crash)), only(Feature::Moves));
+    assert_eq!(chunks_after(|it| it.messages[0].travel = Travel::Waiting(50)), only(Feature::Moves));
+    assert_eq!(chunks_after(|it| it.links[0].cut = [true; 2]), only(Feature::Partitions));
+    assert_eq!(chunks_after(|it| it.gremlin = Some(Gremlin::default())), only(Feature::Gremlin));
+}
