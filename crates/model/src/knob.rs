@@ -144,6 +144,18 @@ pub trait ParamField: Sized {
     fn format(&self) -> String;
 }
 
+/// A [`ParamField`] with its type erased, so that [`params!`](crate::params) needs no code for each knob.
+#[doc(hidden)]
+pub trait AnyField {
+    fn assign(&mut self, text: &str, kind: &KnobKind) -> Result<(), String>;
+}
+
+impl<T: ParamField> AnyField for T {
+    fn assign(&mut self, text: &str, kind: &KnobKind) -> Result<(), String> {
+        T::parse(text, kind).map(|value| *self = value)
+    }
+}
+
 impl ParamField for bool {
     fn parse(text: &str, _: &KnobKind) -> Result<bool, String> {
         match text {
@@ -284,19 +296,12 @@ macro_rules! params {
                 }
             }
             fn set(&mut self, name: &str, text: &str) -> Result<(), $crate::KnobError> {
-                match name {
-                    $($knob => {
-                        self.$field = $crate::ParamField::parse(text, &$kind).map_err(|expected| {
-                            $crate::KnobError::InvalidValue {
-                                name: name.to_owned(),
-                                text: text.to_owned(),
-                                expected,
-                            }
-                        })?;
-                        Ok(())
-                    })+
-                    _ => Err(<Self as $crate::Params>::unknown_knob(name)),
-                }
+                let index = Self::knobs().iter().position(|knob| knob.name == name);
+                let index = index.ok_or_else(|| Self::unknown_knob(name))?;
+                let fields: &mut [&mut dyn $crate::AnyField] = &mut [$(&mut self.$field),+];
+                fields[index].assign(text, &Self::knobs()[index].kind).map_err(|expected| {
+                    $crate::KnobError::InvalidValue { name: name.to_owned(), text: text.to_owned(), expected }
+                })
             }
         }
     };

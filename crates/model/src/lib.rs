@@ -68,7 +68,7 @@ pub use figure::{
 pub use hash::StableHasher;
 pub use history::History;
 pub use id::{CLIENT, Cast, Kind, Member, MsgId, NodeId, OpId, SERVER};
-pub use knob::{Knob, KnobError, KnobKind, NoParams, ParamField, Params, Probability};
+pub use knob::{AnyField, Knob, KnobError, KnobKind, NoParams, ParamField, Params, Probability};
 pub use latency::{Latency, MixtureComponent};
 pub use operation::{Argument, OpForm, Operation, Symbol};
 #[doc(hidden)]
