@@ -33,12 +33,9 @@ macro_rules! mapping {
         impl $crate::file::fields::Fields for $name {
             const NAMES: &[&str] = &[$(stringify!($field)),+];
 
-            fn read<'de, A: serde::de::MapAccess<'de>>(&mut self, name: &str, map: &mut A) -> Result<(), A::Error> {
-                match name {
-                    $(stringify!($field) => self.$field = map.next_value()?,)+
-                    _ => unreachable!("the name is one of `NAMES`"),
-                }
-                Ok(())
+            fn field<'de, A: serde::de::MapAccess<'de>>(&mut self, index: usize) -> &mut dyn $crate::file::fields::Field<'de, A> {
+                let fields: [&mut dyn $crate::file::fields::Field<'de, A>; _] = [$(&mut self.$field),+];
+                fields[index]
             }
         }
 
@@ -237,7 +234,7 @@ impl SystemFile {
     /// Like [`SystemFile::parse`], but for a file in flow style. Errors have no line.
     pub(crate) fn from_flow(text: &str) -> Result<SystemFile, FileError> {
         let document = flow::parse(text).map_err(FileError::new)?;
-        SystemFile::deserialize(&document).map_err(|error| FileError::new(error.to_string()))
+        flow::deserialize(&document).map_err(FileError::new)
     }
 
     /// Returns a copy with the setting at `path` replaced by `value`, which is YAML in flow style.
@@ -259,7 +256,7 @@ impl SystemFile {
         }
         let slot = lookup(&mut document, path).ok_or_else(|| invalid(&"there is no such setting"))?;
         *slot = flow::parse(value).map_err(|error| invalid(&error))?;
-        SystemFile::deserialize(&document).map_err(|error| invalid(&error))
+        flow::deserialize(&document).map_err(|error| invalid(&error))
     }
 
     /// Returns the setting at `path` in the form that [`SystemFile::with`] accepts.

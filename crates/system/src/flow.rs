@@ -3,7 +3,11 @@
 //! A lesson's page can't afford a full YAML parser, and a link or a script needs a value on one line. Numbers are read
 //! as strings, because every scalar type of a system file parses its own text.
 
+mod deserialize;
+
 use serde_json::Value;
+
+pub(crate) use self::deserialize::deserialize;
 
 const MAX_DEPTH: usize = 16;
 
@@ -45,6 +49,22 @@ fn string(text: &str) -> String {
     if is_plain { text.to_owned() } else { serde_json::to_string(text).expect("a string is valid JSON") }
 }
 
+/// Replaces JSON's escape sequences. Returns `None` if one is invalid.
+fn unescape(mut text: &str) -> Option<String> {
+    // `\u` gives a UTF-16 code unit, which may be half of a character.
+    let mut units = vec![];
+    while let Some((before, escape)) = text.split_once('\\') {
+        units.extend(before.encode_utf16());
+        let code;
+        (code, text) = escape.split_at_checked(if escape.starts_with('u') { 5 } else { 1 })?;
+        units.push(match code.as_bytes()[0] {
+            b'u' => u16::from_str_radix(&code[1..], 16).ok()?,
+            letter => b"\"\\/\x08\x0c\n\r\t"[b"\"\\/bfnrt".iter().position(|&it| it == letter)?].into(),
+        });
+    }
+    Some(String::from_utf16(&units).ok()? + text)
+}
+
 fn plain(text: &str) -> Value {
     match text {
         "" | "~" | "null" => Value::Null,
@@ -83,9 +103,10 @@ impl<'t> Reader<'t> {
             is_end
         });
         let (text, rest) = self.0.split_at(length.ok_or_else(|| self.expected("a closing quote"))? + 2);
+        let text = &text[1..text.len() - 1];
         let text = match quote {
-            '"' => serde_json::from_str(text).map_err(|_| self.expected("a valid string"))?,
-            _ => text[1..text.len() - 1].to_owned(),
+            '"' => unescape(text).ok_or_else(|| self.expected("a valid string"))?,
+            _ => text.to_owned(),
         };
         self.0 = rest;
         Ok(Some(text))
@@ -146,6 +167,23 @@ mod tests {
         assert_eq!(crate::file::from_yaml(&print(&value)), Ok(value));
         assert_eq!(print(&json!([0.75, 12, 1e-7])), "[0.75, 12, 0.0000001]");
         assert_eq!(parse(" {to: 'db',\n \"n\":2, } "), Ok(json!({ "to": "db", "n": "2" })));
+    }
+
+    #[test]
+    fn escapes_are_those_of_json() {
+        for text in
+            [r#""é\"\\\/\b\f\n\r\t\u00b5\ud83d\ude00é""#, r#""\ud83d""#, r#""\u12""#, r#""\é""#, r#""\x""#]
+        {
+            assert_eq!(parse(text).ok(), serde_json::from_str::<Value>(text).ok(), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_value_of_the_wrong_shape_is_quoted_in_the_error() {
+        let pair = |text| deserialize::<[String; 2]>(&parse(text).unwrap());
+        assert_eq!(pair("[a, b]").unwrap(), ["a", "b"]);
+        assert_eq!(pair("[a, b, c]").unwrap_err(), "expected an array of length 2 at `[a, b, c]`");
+        assert_eq!(pair("[a, {}]").unwrap_err(), "expected a string at `{}`");
     }
 
     #[test]

@@ -44,6 +44,7 @@ mod schedule;
 mod simulation;
 mod sweep;
 mod system;
+mod treap;
 
 pub use compare::{Compared, Comparison, Difference, Summary};
 pub use config::Config;

@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 use std::fmt;
-use std::marker::PhantomData;
 
 use faultline_model::{Duration, KnobKind, Latency, ParamField, Probability, parse_decimal};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -27,45 +26,51 @@ pub struct Period(pub Duration);
 
 const LONGEST: Duration = Duration::secs(86_400);
 
-/// Deserializes any scalar by parsing its text.
-struct Scalar<T, F>(F, PhantomData<T>);
+/// Passes the text of any scalar to a parser. It isn't generic, so that all types share the deserializer's code.
+struct Scalar<'a>(&'a mut dyn FnMut(&str) -> Result<(), String>);
 
-impl<T, F: FnOnce(&str) -> Result<T, String>> Visitor<'_> for Scalar<T, F> {
-    type Value = T;
+impl Visitor<'_> for Scalar<'_> {
+    type Value = ();
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a single value")
     }
-    fn visit_str<E: Error>(self, text: &str) -> Result<T, E> {
+    fn visit_str<E: Error>(self, text: &str) -> Result<(), E> {
         self.0(text).map_err(E::custom)
     }
-    fn visit_u64<E: Error>(self, value: u64) -> Result<T, E> {
+    fn visit_u64<E: Error>(self, value: u64) -> Result<(), E> {
         self.visit_str(&value.to_string())
     }
-    fn visit_i64<E: Error>(self, value: i64) -> Result<T, E> {
+    fn visit_i64<E: Error>(self, value: i64) -> Result<(), E> {
         self.visit_str(&value.to_string())
     }
-    fn visit_f64<E: Error>(self, value: f64) -> Result<T, E> {
+    fn visit_f64<E: Error>(self, value: f64) -> Result<(), E> {
         self.visit_str(&crate::flow::decimal(value))
     }
 }
 
 fn scalar<'de, D: Deserializer<'de>, T>(
     input: D,
-    parse: impl FnOnce(&str) -> Result<T, String>,
+    parse: impl Fn(&str) -> Result<T, String>,
 ) -> Result<T, D::Error> {
-    input.deserialize_any(Scalar(parse, PhantomData))
+    let mut parsed = None;
+    input.deserialize_any(Scalar(&mut |text| parse(text).map(|value| parsed = Some(value))))?;
+    Ok(parsed.expect("the visitor succeeds only if the parser does"))
 }
 
 impl<'de, const MIN: u32, const MAX: u32> Deserialize<'de> for Int<MIN, MAX> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
-        scalar(input, |text| {
-            if text.ends_with('%') {
-                return Err("expected an integer without the % sign".to_owned());
-            }
-            Ok(Int(u64::parse(text, &KnobKind::count(MIN.into(), MAX.into()))? as u32))
-        })
+        integer(input, MIN, MAX).map(Int)
     }
+}
+
+fn integer<'de, D: Deserializer<'de>>(input: D, min: u32, max: u32) -> Result<u32, D::Error> {
+    scalar(input, |text| {
+        if text.ends_with('%') {
+            return Err("expected an integer without the % sign".to_owned());
+        }
+        Ok(u64::parse(text, &KnobKind::count(min.into(), max.into()))? as u32)
+    })
 }
 
 impl<'de> Deserialize<'de> for Number {

@@ -1,13 +1,13 @@
 //! Counts the anomalies that no single node can see: stale reads, lost writes, dead letters and duplicate effects.
 
-use std::collections::BTreeMap;
+use std::iter::successors;
 use std::ops::Range;
 
 use faultline_model::{NodeId, SortedMap, Time};
-use rpds::{RedBlackTreeMap, RedBlackTreeSet};
 use serde::Serialize;
 
 use crate::message::{Context, Stamp};
+use crate::treap::{TreapMap, TreapSet};
 
 /// The number of recent writes that are checked for loss and repetition, and that a shard deduplicates.
 pub const REMEMBERED_WRITES: usize = 50_000;
@@ -35,7 +35,7 @@ enum Fate {
 
 #[derive(Clone, Debug, Default, Hash)]
 struct Shard {
-    acknowledged: RedBlackTreeSet<u64>,
+    acknowledged: TreapSet<u64>,
     /// The versions that each failover discarded.
     discarded: Vec<Range<u64>>,
 }
@@ -56,16 +56,16 @@ pub struct Audit {
     pub duplicate_effects: u64,
     /// The newest version that a client has seen acknowledged, by database and key.
     #[serde(skip)]
-    newest: SortedMap<u16, RedBlackTreeMap<u32, u64>>,
+    newest: SortedMap<u16, TreapMap<u32, u64>>,
     /// The entries of `newest` for each pending read's key when it began, by request and database.
     #[serde(skip)]
-    floors: BTreeMap<(u64, u16), u64>,
+    floors: TreapMap<(u64, u16), u64>,
     /// The version with which each recent write was last committed.
     #[serde(skip)]
-    effects: RedBlackTreeMap<Effect, u64>,
+    effects: TreapMap<Effect, u64>,
     /// The recent queued writes that have been applied or discarded.
     #[serde(skip)]
-    fates: RedBlackTreeMap<Effect, Fate>,
+    fates: TreapMap<Effect, Fate>,
     #[serde(skip)]
     shards: SortedMap<NodeId, Shard>,
 }
@@ -73,14 +73,18 @@ pub struct Audit {
 impl Audit {
     pub(super) fn start(&mut self, context: &Context) {
         for (&database, rows) in &self.newest {
-            self.floors.extend(rows.get(&context.key).map(|&version| ((context.request, database), version)));
+            if let Some(&version) = rows.get(&context.key) {
+                self.floors.insert((context.request, database), version);
+            }
         }
     }
 
     pub(super) fn finish(&mut self, context: &Context, stamp: Option<Stamp>, is_measured: bool) {
         let mut floor = 0;
-        let floors = (context.request, 0)..=(context.request, u16::MAX);
-        for ((_, database), version) in self.floors.extract_if(floors, |_, _| true) {
+        while let Some((&(request, database), &version)) = self.floors.first_from(&(context.request, 0))
+            && request == context.request
+        {
+            self.floors.remove(&(request, database));
             if stamp.is_some_and(|stamp| stamp.database == database) {
                 floor = version;
             }
@@ -88,7 +92,7 @@ impl Audit {
         match stamp {
             Some(Stamp { database, version, is_write: true }) => {
                 let rows = self.newest.entry(database).or_default();
-                rows.insert_mut(context.key, rows.get(&context.key).map_or(version, |&it| it.max(version)));
+                rows.insert(context.key, rows.get(&context.key).map_or(version, |&it| it.max(version)));
             }
             Some(Stamp { version, .. }) if is_measured => {
                 self.reads += 1;
@@ -103,7 +107,7 @@ impl Audit {
         let survives = |version| self.shards.get(&shard).is_none_or(|shard| !shard.is_lost(version));
         if survives(version) {
             self.duplicate_effects += u64::from(self.effects.get(&effect).copied().is_some_and(survives));
-            self.effects.insert_mut(effect, version);
+            self.effects.insert(effect, version);
         }
         forget_oldest(&mut self.effects);
     }
@@ -111,7 +115,7 @@ impl Audit {
     pub(super) fn discard(&mut self, write: Effect) {
         if !self.fates.contains_key(&write) {
             self.lost_writes += 1;
-            self.fates.insert_mut(write, Fate::Lost);
+            self.fates.insert(write, Fate::Lost);
             forget_oldest(&mut self.fates);
         }
     }
@@ -119,7 +123,7 @@ impl Audit {
     pub(super) fn apply(&mut self, write: Effect) {
         // A delivery that timed out can still take effect after the queue has given up.
         self.lost_writes -= u64::from(self.fates.get(&write) == Some(&Fate::Lost));
-        self.fates.insert_mut(write, Fate::Applied);
+        self.fates.insert(write, Fate::Applied);
         forget_oldest(&mut self.fates);
     }
 
@@ -129,18 +133,17 @@ impl Audit {
         if shard.is_lost(version) && !shard.acknowledged.contains(&version) {
             self.lost_writes += 1;
         }
-        shard.acknowledged.insert_mut(version);
-        if shard.acknowledged.size() > REMEMBERED_WRITES
-            && let Some(&oldest) = shard.acknowledged.first()
-        {
-            shard.acknowledged.remove_mut(&oldest);
+        shard.acknowledged.insert(version);
+        if shard.acknowledged.len() > REMEMBERED_WRITES {
+            shard.acknowledged.pop_first();
         }
     }
 
     pub(super) fn promote(&mut self, shard: NodeId, survived: u64, start: u64) {
         let (shard, discarded) = (self.shards.entry(shard).or_default(), (survived + 1).min(start)..start);
-        let newly_lost =
-            shard.acknowledged.range(discarded.clone()).filter(|&&version| !shard.is_lost(version));
+        let first_from = |version| shard.acknowledged.first_from(&version).copied().filter(|&it| it < start);
+        let acknowledged = successors(first_from(discarded.start), |version| first_from(version + 1));
+        let newly_lost = acknowledged.filter(|&version| !shard.is_lost(version));
         self.lost_writes += newly_lost.count() as u64;
         shard.discarded.push(discarded);
     }
@@ -163,11 +166,9 @@ impl Audit {
     }
 }
 
-fn forget_oldest<V>(writes: &mut RedBlackTreeMap<Effect, V>) {
-    if writes.size() > REMEMBERED_WRITES
-        && let Some((&oldest, _)) = writes.first()
-    {
-        writes.remove_mut(&oldest);
+fn forget_oldest<V: Clone>(writes: &mut TreapMap<Effect, V>) {
+    if writes.len() > REMEMBERED_WRITES {
+        writes.pop_first();
     }
 }
 

@@ -1,11 +1,10 @@
 //! A node's timers.
 
-use std::collections::BTreeSet;
-
 use faultline_model::{Cx, Time};
 
 use super::Node;
 use crate::message::Timer;
+use crate::treap::TreapSet;
 
 const KINDS: usize = Timer::ALL.len();
 
@@ -15,7 +14,7 @@ const KINDS: usize = Timer::ALL.len();
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Agenda {
     /// The due time and ID of each timer, by kind.
-    entries: [BTreeSet<(Time, u64)>; KINDS],
+    entries: [TreapSet<(Time, u64)>; KINDS],
     /// The time for which the engine's timer of each kind is set.
     armed: [Option<Time>; KINDS],
     /// A bit for each kind that has changed since the last call to `arm`.
@@ -23,7 +22,7 @@ pub struct Agenda {
 }
 
 impl Agenda {
-    fn entries(&mut self, timer: Timer) -> &mut BTreeSet<(Time, u64)> {
+    fn entries(&mut self, timer: Timer) -> &mut TreapSet<(Time, u64)> {
         self.changed |= 1 << timer as u16;
         &mut self.entries[timer as usize]
     }
@@ -39,7 +38,7 @@ impl Agenda {
     }
 
     pub(super) fn clear(&mut self, timer: Timer) {
-        self.entries(timer).clear();
+        *self.entries(timer) = TreapSet::default();
     }
 
     /// Returns the due time of the last timer of a kind.

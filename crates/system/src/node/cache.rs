@@ -2,10 +2,7 @@
 //!
 //! It has no leases, so a slow fetch can store a value that a write has since replaced.
 
-use std::collections::BTreeMap;
-
 use faultline_model::{NodeId, Purpose, Time};
-use rpds::RedBlackTreeMap;
 use serde::Serialize;
 
 use super::caller::{Caller, Finished, Origin};
@@ -15,6 +12,7 @@ use crate::file::{Balancing, OnWrite};
 use crate::ghost::{Counter, Gauges};
 use crate::message::{self, Answer, Msg, Omission, Stamp};
 use crate::system::Kind;
+use crate::treap::TreapMap;
 
 const TTL: Purpose = Purpose::new("lifetime of an entry");
 
@@ -37,13 +35,13 @@ impl Entry {
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 pub(super) struct Cache {
     #[serde(skip)]
-    entries: RedBlackTreeMap<u32, Entry>,
+    entries: TreapMap<u32, Entry>,
     /// The keys in the order that eviction considers them. A hit moves a key only once eviction reaches it.
     #[serde(skip)]
-    recency: RedBlackTreeMap<u64, u32>,
+    recency: TreapMap<u64, u32>,
     uses: u64,
     /// The requests that wait for another's fetch, by key.
-    fetches: BTreeMap<u32, Vec<ReplyTo>>,
+    fetches: TreapMap<u32, Vec<ReplyTo>>,
     coalesced: u32,
 }
 
@@ -73,7 +71,7 @@ impl Cache {
 
     /// Returns the number of keys, and of requests that wait for another's fetch.
     pub fn counts(&self) -> (usize, u32) {
-        (self.entries.size(), self.coalesced)
+        (self.entries.len(), self.coalesced)
     }
 
     pub fn fresh_keys(&self, now: Time) -> usize {
@@ -86,31 +84,31 @@ impl Cache {
 
     fn remove(&mut self, key: u32) {
         if let Some(entry) = self.entries.get(&key) {
-            self.recency.remove_mut(&entry.filed);
-            self.entries.remove_mut(&key);
+            self.recency.remove(&entry.filed);
+            self.entries.remove(&key);
         }
     }
 
     fn insert(&mut self, key: u32, stamp: Option<Stamp>, env: &Env<'_, '_>) {
         let settings = settings!(env, Cache);
         self.remove(key);
-        while self.entries.size() >= settings.capacity.0 as usize
+        while self.entries.len() >= settings.capacity.0 as usize
             && let Some((_, &victim)) = self.recency.first()
         {
             let entry = self.entries.get_mut(&victim).expect("every filed key has an entry");
-            self.recency.remove_mut(&entry.filed);
+            self.recency.remove(&entry.filed);
             if entry.filed == entry.used {
-                self.entries.remove_mut(&victim);
+                self.entries.remove(&victim);
             } else {
                 entry.filed = entry.used;
-                self.recency.insert_mut(entry.used, victim);
+                self.recency.insert(entry.used, victim);
             }
         }
         self.uses += 1;
         let expires = settings.ttl.map(|ttl| env.now + ttl.0.sample(&mut env.cx.rng(TTL, self.uses)));
         let stamp = stamp.map(|stamp| Stamp { is_write: false, ..stamp });
-        self.entries.insert_mut(key, Entry { stamp, expires, used: self.uses, filed: self.uses });
-        self.recency.insert_mut(self.uses, key);
+        self.entries.insert(key, Entry { stamp, expires, used: self.uses, filed: self.uses });
+        self.recency.insert(self.uses, key);
     }
 
     fn lookup(&mut self, key: u32, now: Time) -> Option<Entry> {

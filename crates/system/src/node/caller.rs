@@ -4,7 +4,7 @@
 mod cache_aside;
 mod job;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::hash::Hasher;
 
 use faultline_model::{Duration, NodeId, OpId, Purpose, StableHasher, Time, push_bounded};
@@ -18,6 +18,7 @@ use crate::file::{HealthCheckKind, PoolScope};
 use crate::ghost::{AttemptEvent, Counter, Gauges, MAX_HELD, Observation, Span, SpanKind};
 use crate::message::{self, Cause, Check, Context, Failure, Msg, Outcome, Request, Timer};
 use crate::system::Kind;
+use crate::treap::TreapMap;
 
 const CHECK: Purpose = Purpose::new("health check");
 
@@ -94,12 +95,12 @@ pub(super) fn combine(parent: u64, salt: u64) -> u64 {
 pub(super) struct Caller {
     /// The state of each of the component's calls.
     pub routes: Vec<Route>,
-    jobs: BTreeMap<u64, Job>,
-    attempts: BTreeMap<u64, Attempt>,
-    backing_off: BTreeMap<u64, Attempt>,
+    jobs: TreapMap<u64, Job>,
+    attempts: TreapMap<u64, Attempt>,
+    backing_off: TreapMap<u64, Attempt>,
     /// The jobs that wait for another's `on-miss` call, by that call's index and the key.
     #[serde(skip)]
-    followers: BTreeMap<(u16, u32), Vec<u64>>,
+    followers: TreapMap<(u16, u32), Vec<u64>>,
     follower_count: u32,
     /// The jobs that ended during the current event.
     finished: VecDeque<Finished>,
@@ -117,10 +118,10 @@ impl Caller {
         }
         Caller {
             routes: calls.iter().map(|call| Route::new(env.system.component(call.target))).collect(),
-            jobs: BTreeMap::new(),
-            attempts: BTreeMap::new(),
-            backing_off: BTreeMap::new(),
-            followers: BTreeMap::new(),
+            jobs: TreapMap::default(),
+            attempts: TreapMap::default(),
+            backing_off: TreapMap::default(),
+            followers: TreapMap::default(),
             follower_count: 0,
             finished: VecDeque::new(),
             // A reply to an earlier incarnation must not match a new attempt.
@@ -241,7 +242,7 @@ impl Caller {
         }
         route.open -= 1;
         while route.has_free_connection(attempt.pool, &call.policy)
-            && let Some(&(pool, next)) = route.waiting.range((attempt.pool, 0)..).next()
+            && let Some(&(pool, next)) = route.waiting.first_from(&(attempt.pool, 0))
             && pool == attempt.pool
         {
             route.waiting.remove(&(pool, next));
@@ -449,7 +450,7 @@ impl Caller {
                 .find(|attempt| attempt.twin.is_some())
                 .map(|attempt| attempt.context.started)
         } else {
-            self.jobs.values().next().map(|job| job.context.started)
+            self.jobs.first().map(|(_, job)| job.context.started)
         }
     }
 

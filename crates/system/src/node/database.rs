@@ -7,7 +7,6 @@ use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
 use faultline_model::{Duration, NodeId, Purpose};
-use rpds::{RedBlackTreeMap, RedBlackTreeSet};
 use serde::Serialize;
 
 use super::caller::Caller;
@@ -15,6 +14,7 @@ use super::{Behavior, Durable, Env, ReplyTo, Task, View, settings};
 use crate::file::Replication;
 use crate::ghost::{Effect, Gauges, Observation, REMEMBERED_WRITES};
 use crate::message::{self, Answer, Cause, Msg, Stamp, Timer};
+use crate::treap::{TreapMap, TreapSet};
 
 const LAG: Purpose = Purpose::new("replication lag");
 const HEARTBEAT: Duration = Duration::millis(100);
@@ -34,10 +34,10 @@ pub struct LogEntry {
 pub struct Store {
     version: u64,
     #[serde(skip)]
-    rows: RedBlackTreeMap<u32, u64>,
+    rows: TreapMap<u32, u64>,
     /// The most recent idempotency keys.
     #[serde(skip)]
-    effects: RedBlackTreeSet<Effect>,
+    effects: TreapSet<Effect>,
 }
 
 impl Hash for Store {
@@ -54,12 +54,10 @@ impl Store {
 
     fn apply(&mut self, entry: LogEntry) {
         self.version = entry.version;
-        self.rows.insert_mut(entry.key, entry.version);
-        entry.effect.into_iter().for_each(|effect| self.effects.insert_mut(effect));
-        if self.effects.size() > REMEMBERED_WRITES
-            && let Some(&oldest) = self.effects.first()
-        {
-            self.effects.remove_mut(&oldest);
+        self.rows.insert(entry.key, entry.version);
+        entry.effect.into_iter().for_each(|effect| self.effects.insert(effect));
+        if self.effects.len() > REMEMBERED_WRITES {
+            self.effects.pop_first();
         }
     }
 }

@@ -3,11 +3,10 @@
 //! A delivery that is refused before it reaches a consumer, as by a circuit breaker, says nothing about the message. It
 //! doesn't count, and delivery pauses instead. Request types pause separately, since they can have different consumers.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
 use faultline_model::{Duration, SortedMap, Time};
-use rpds::RedBlackTreeMap;
 use serde::Serialize;
 
 use super::caller::{Caller, Finished, Origin, combine};
@@ -15,6 +14,7 @@ use super::clients::is_measured;
 use super::{Behavior, Durable, Env, Task, settings};
 use crate::ghost::{Effect, Gauges, Observation};
 use crate::message::{Answer, Cause, Context, Timer};
+use crate::treap::TreapMap;
 
 /// The first and the longest pause after a refusal. It doubles until a delivery reaches the consumer.
 const MIN_PAUSE: Duration = Duration::millis(1);
@@ -25,14 +25,14 @@ const MAX_PAUSE: Duration = Duration::millis(500);
 pub struct Messages {
     /// Each message and the time at which it was accepted, by ID.
     #[serde(skip)]
-    by_id: RedBlackTreeMap<u64, (Context, Time)>,
+    by_id: TreapMap<u64, (Context, Time)>,
     last_id: u64,
 }
 
 impl Hash for Messages {
     /// Leaves out the contents, which every write to a slow disk would otherwise add to the digest.
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (self.last_id, self.by_id.size() as u64).hash(hasher);
+        (self.last_id, self.by_id.len() as u64).hash(hasher);
     }
 }
 
@@ -51,7 +51,7 @@ pub(super) struct Queue {
     /// The messages that wait for a worker.
     ready: VecDeque<u64>,
     /// The number of failed deliveries of each message that has had any.
-    failures: BTreeMap<u64, u32>,
+    failures: TreapMap<u64, u32>,
     delivering: u32,
     /// The latest pause of each request type that has had one.
     #[serde(skip)]
@@ -155,7 +155,7 @@ impl Queue {
                 env.observe(Observation::Consumed(env.now.since(self.messages.by_id[&id].1)));
             }
         } else {
-            *self.failures.entry(id).or_default() += 1;
+            self.failures.insert(id, self.failures.get(&id).map_or(1, |count| count + 1));
             if !self.is_dead(id, env) {
                 return redeliver(id, due, env);
             }
@@ -177,12 +177,12 @@ impl Queue {
         if env.component.calls.is_empty() {
             self.messages.last_id as u32
         } else {
-            self.messages.by_id.size() as u32
+            self.messages.by_id.len() as u32
         }
     }
 
     fn remove(&mut self, id: u64, env: &mut Env<'_, '_>) {
-        self.messages.by_id.remove_mut(&id);
+        self.messages.by_id.remove(&id);
         self.failures.remove(&id);
         env.cx.persist(Durable::Queue(self.messages.clone()));
     }
@@ -208,7 +208,7 @@ impl Behavior for Queue {
         }
         self.messages.last_id += 1;
         if !env.component.calls.is_empty() {
-            self.messages.by_id.insert_mut(self.messages.last_id, (task.request.context, env.now));
+            self.messages.by_id.insert(self.messages.last_id, (task.request.context, env.now));
             self.ready.push_back(self.messages.last_id);
         }
         env.cx.persist(Durable::Queue(self.messages.clone()));
@@ -241,6 +241,6 @@ impl Behavior for Queue {
     fn measure(&self, gauges: &mut Gauges, env: &Env<'_, '_>) {
         (gauges.workers, gauges.busy_workers) = (settings!(env, Queue).workers.0, self.delivering);
         gauges.queued = self.size(env) - self.delivering;
-        gauges.held += self.messages.by_id.size() as u32 - self.delivering;
+        gauges.held += self.messages.by_id.len() as u32 - self.delivering;
     }
 }

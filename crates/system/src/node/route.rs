@@ -1,7 +1,5 @@
 //! A caller's knowledge of one call's target: which instance to use, and whether to call it at all.
 
-use std::collections::BTreeSet;
-
 use faultline_model::{Duration, Purpose, Time};
 use serde::Serialize;
 
@@ -9,6 +7,7 @@ use super::{Env, View};
 use crate::file::{self, AllUnhealthy, Balancing, Jitter, ReadFrom};
 use crate::message::{self, Cause, Context};
 use crate::system::{Call, Component};
+use crate::treap::TreapSet;
 
 const CHOICE: Purpose = Purpose::new("choice of an instance");
 const BACKOFF: Purpose = Purpose::new("backoff");
@@ -58,7 +57,7 @@ pub struct Route {
     /// The number of connections in use from each pool. There is at most one pool per backend.
     pub connections: Vec<u32>,
     /// The attempts that wait for a connection, by pool and ID.
-    pub waiting: BTreeSet<(u16, u64)>,
+    pub waiting: TreapSet<(u16, u64)>,
     /// The remaining retry budget, in millionths of a retry.
     pub retry_tokens: u64,
     pub consecutive_failures: u32,

@@ -1,7 +1,6 @@
 //! A service: it spends its service time, makes its calls, and replies.
 
 use faultline_model::NodeId;
-use rpds::RedBlackTreeSet;
 use serde::Serialize;
 
 use super::caller::{Caller, Origin};
@@ -9,6 +8,7 @@ use super::{Behavior, Env, Task, settings};
 use crate::ghost::{Counter, Gauges};
 use crate::message::{self, Answer, Msg, Stamp};
 use crate::system::Component;
+use crate::treap::TreapSet;
 
 #[derive(Clone, Debug, Hash, Serialize)]
 pub(super) struct Service {
@@ -18,7 +18,7 @@ pub(super) struct Service {
     has_first_sessions: bool,
     /// The users who have started a session here since.
     #[serde(skip)]
-    sessions: RedBlackTreeSet<u32>,
+    sessions: TreapSet<u32>,
 }
 
 impl Service {
@@ -26,7 +26,7 @@ impl Service {
         Service {
             is_active: env.instance < env.component.initial_count(),
             has_first_sessions: env.cx.incarnation() == 0,
-            sessions: RedBlackTreeSet::new(),
+            sessions: TreapSet::default(),
         }
     }
 
@@ -39,7 +39,7 @@ impl Service {
 
     pub fn forget_sessions(&mut self) {
         self.has_first_sessions = false;
-        self.sessions = RedBlackTreeSet::new();
+        self.sessions = TreapSet::default();
     }
 }
 
@@ -47,7 +47,7 @@ impl Behavior for Service {
     fn serve(&mut self, task: Task, caller: &mut Caller, env: &mut Env<'_, '_>) -> bool {
         let (settings, context) = (settings!(env, Service), task.request.context);
         if settings.sessions && self.session(context.key, env.instance, env.component).is_none() {
-            self.sessions.insert_mut(context.key);
+            self.sessions.insert(context.key);
             env.count(Counter::SessionMisses);
             env.headline = Some(message::SESSION_MISS);
         }

@@ -3,7 +3,7 @@
 //! The engine's inbox serves one input at a time for a known duration, but a worker that blocks on a call is busy for an
 //! unknown time.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use faultline_model::{Duration, NodeId, Purpose, SortedMap, Time};
 use serde::Serialize;
@@ -12,15 +12,16 @@ use super::{Env, Task};
 use crate::file::{Order, Overflow, Server};
 use crate::ghost::{Counter, Gauges, Observation, Span, SpanKind};
 use crate::message::{self, Cause, Check, Msg, Request, Timer};
+use crate::treap::TreapMap;
 
 const WORK: Purpose = Purpose::new("service time");
 
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 pub(super) struct Workers {
     /// The requests that wait for a worker, by deadline (if that's the discipline) and then by arrival.
-    pub queue: BTreeMap<(Time, u64), Task>,
+    pub queue: TreapMap<(Time, u64), Task>,
     /// The requests whose service time or I/O isn't over, with the times at which they left the queue.
-    active: BTreeMap<u64, (Task, Time)>,
+    active: TreapMap<u64, (Task, Time)>,
     /// The active requests that wait for a core.
     runnable: VecDeque<u64>,
     /// A request that the role has yet to serve. The node takes it before the current event ends.
@@ -165,9 +166,8 @@ impl Workers {
 
     pub fn cancel(&mut self, from: NodeId, id: u64) {
         // A cancellation follows its request closely, so search from the back.
-        if let Some((&key, _)) =
-            self.queue.iter().rfind(|(_, task)| (task.from, task.request.id) == (from, id))
-        {
+        let queued = self.queue.iter().rfind(|(_, task)| (task.from, task.request.id) == (from, id));
+        if let Some((&key, _)) = queued {
             self.queue.remove(&key);
         }
     }

@@ -1,8 +1,6 @@
 //! The calls of one request: which of them it makes, in what order, and how their outcomes combine.
 
-use std::collections::BTreeSet;
-
-use faultline_model::{Purpose, Rng, Time};
+use faultline_model::{Purpose, Rng, SortedSet, Time};
 use serde::Serialize;
 
 use super::cache_aside::{Fetch, Lookup, update_caches};
@@ -28,7 +26,7 @@ pub(super) struct Job {
     pub fetches: Vec<Fetch>,
     /// The calls and parts that failed after they were sent, and haven't succeeded since. Only intermediaries keep these.
     #[serde(skip)]
-    failed: BTreeSet<(u16, u16)>,
+    failed: SortedSet<(u16, u16)>,
 }
 
 impl Job {
@@ -42,7 +40,7 @@ impl Job {
             outcome: Ok(Answer::default()),
             lookup: None,
             fetches: vec![],
-            failed: BTreeSet::new(),
+            failed: SortedSet::new(),
         }
     }
 
