@@ -4,26 +4,47 @@
 //! field-name matching and error formatting out of the main bundle. As a result, any field that may be
 //! missing needs `#[serde(default)]`, even an `Option`. For handwritten JSON, use `serde_wasm_bindgen`,
 //! which reports useful errors.
+//!
+//! An error is thrown as a JavaScript exception. The error type then has no values, so the compiler removes the
+//! code that would check each field and drop the earlier ones. In return, invalid input leaks what was read
+//! before it, and a type can't recover from an error, as `#[serde(untagged)]` does.
 
-use std::fmt;
+use std::cell::RefCell;
+use std::{fmt, vec};
 
+use faultline_model::SortedMap;
 use js_sys::{Array, Object, Reflect};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, IntoDeserializer, Visitor};
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::prelude::*;
+
+#[wasm_bindgen]
+extern "C" {
+    /// Calls `action`, and returns the exception that it throws, if any.
+    #[wasm_bindgen(catch, js_namespace = Reflect, js_name = apply)]
+    fn try_call(action: &mut dyn FnMut(), this: &JsValue, arguments: &Array) -> Result<(), JsValue>;
+}
 
 /// Deserializes `value`. Returns `None` if it is not a valid `T`.
 pub fn from_value<T: DeserializeOwned>(value: &JsValue) -> Option<T> {
-    T::deserialize(Json(value.clone())).ok()
+    let mut result = None;
+    try_call(&mut || result = T::deserialize(Json(value.clone())).ok(), &JsValue::NULL, &Array::new())
+        .ok()?;
+    result
+}
+
+/// Abandons the input, so that [`from_value`] returns `None`.
+fn invalid() -> InvalidJson {
+    wasm_bindgen::throw_val(JsError::new("invalid JSON").into())
 }
 
 #[derive(Debug)]
-struct InvalidJson;
+enum InvalidJson {}
 
 type JsonResult<T> = Result<T, InvalidJson>;
 
 impl fmt::Display for InvalidJson {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("invalid JSON")
+    fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {}
     }
 }
 
@@ -31,9 +52,12 @@ impl std::error::Error for InvalidJson {}
 
 impl de::Error for InvalidJson {
     fn custom<T>(_: T) -> InvalidJson {
-        InvalidJson
+        invalid()
     }
 }
+
+/// The names of a struct's fields.
+type Names = &'static [&'static str];
 
 struct Json(JsValue);
 
@@ -41,36 +65,39 @@ impl Json {
     fn integer(self) -> JsonResult<i64> {
         let is_safe_integer =
             |number: &f64| number.fract() == 0.0 && number.abs() <= js_sys::Number::MAX_SAFE_INTEGER;
-        self.0.as_f64().filter(is_safe_integer).map(|number| number as i64).ok_or(InvalidJson)
+        self.0.as_f64().filter(is_safe_integer).map(|number| number as i64).ok_or_else(invalid)
     }
 
     fn items(self) -> JsonResult<Items> {
-        Ok(Items(self.0.dyn_into().map_err(|_| InvalidJson)?, 0))
+        Ok(Items(self.0.dyn_ref::<Array>().ok_or_else(invalid)?.to_vec().into_iter()))
     }
 
     /// Returns an object's keys and values, interleaved.
     fn entries(self) -> JsonResult<Items> {
-        let object = Object::try_from(&self.0).ok_or(InvalidJson)?;
-        Ok(Items(Object::entries(object).flat(1), 0))
+        let object = Object::try_from(&self.0).ok_or_else(invalid)?;
+        Json(Object::entries(object).flat(1).into()).items()
     }
 
-    fn fields(self, names: &[&str]) -> JsonResult<Items> {
-        let values = Array::new();
-        for &name in names {
-            values.push(&Reflect::get(&self.0, &name.into()).map_err(|_| InvalidJson)?);
+    fn fields(self, names: Names) -> JsonResult<Items> {
+        thread_local! {
+            /// Each list of names as JavaScript strings, which are slow to create.
+            static KEYS: RefCell<SortedMap<*const [&'static str], Vec<JsValue>>> = const { RefCell::new(SortedMap::new()) };
         }
-        Ok(Items(values, 0))
+        // Throwing while `KEYS` is borrowed would leave it so.
+        let object: &Object = Object::try_from(&self.0).ok_or_else(invalid)?;
+        let values: Vec<JsValue> = KEYS.with_borrow_mut(|keys| {
+            let keys = keys.entry(names).or_insert_with(|| names.iter().map(|&name| name.into()).collect());
+            keys.iter().map(|key| Reflect::get(object, key).unwrap_or_default()).collect()
+        });
+        Ok(Items(values.into_iter()))
     }
 
     /// Reads an enum variant encoded as `"name"` or `{"name": content}`.
     fn variant(self, names: &[&str]) -> JsonResult<Variant> {
-        let Items(parts, _) =
-            if self.0.is_string() { Items(Array::of1(&self.0), 0) } else { self.entries()? };
-        let name = parts.get(0).as_string().ok_or(InvalidJson)?;
-        Ok(Variant(
-            names.iter().position(|known| *known == name).ok_or(InvalidJson)? as u64,
-            Json(parts.get(1)),
-        ))
+        let mut parts = if self.0.is_string() { vec![self.0].into_iter() } else { self.entries()?.0 };
+        let name = parts.next().and_then(|name| name.as_string()).ok_or_else(invalid)?;
+        let index = names.iter().position(|known| *known == name).ok_or_else(invalid)?;
+        Ok(Variant(index as u64, Json(parts.next().unwrap_or_default())))
     }
 }
 
@@ -87,11 +114,11 @@ impl<'de> de::Deserializer<'de> for Json {
     type Error = InvalidJson;
 
     deserialize_methods! {
-        deserialize_bool => visit_bool(|json: Json| json.0.as_bool().ok_or(InvalidJson));
+        deserialize_bool => visit_bool(|json: Json| json.0.as_bool().ok_or_else(invalid));
         deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 => visit_i64(Json::integer);
         deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 => visit_i64(Json::integer);
-        deserialize_f32 deserialize_f64 => visit_f64(|json: Json| json.0.as_f64().ok_or(InvalidJson));
-        deserialize_str deserialize_string => visit_string(|json: Json| json.0.as_string().ok_or(InvalidJson));
+        deserialize_f32 deserialize_f64 => visit_f64(|json: Json| json.0.as_f64().ok_or_else(invalid));
+        deserialize_str deserialize_string => visit_string(|json: Json| json.0.as_string().ok_or_else(invalid));
         deserialize_seq => visit_seq(Json::items);
         deserialize_map => visit_map(Json::entries);
     }
@@ -117,12 +144,7 @@ impl<'de> de::Deserializer<'de> for Json {
         self.deserialize_seq(visitor)
     }
 
-    fn deserialize_struct<V: Visitor<'de>>(
-        self,
-        _: &str,
-        names: &[&str],
-        visitor: V,
-    ) -> JsonResult<V::Value> {
+    fn deserialize_struct<V: Visitor<'de>>(self, _: &str, names: Names, visitor: V) -> JsonResult<V::Value> {
         visitor.visit_seq(self.fields(names)?)
     }
 
@@ -133,14 +155,13 @@ impl<'de> de::Deserializer<'de> for Json {
     serde::forward_to_deserialize_any! { char bytes byte_buf unit unit_struct tuple_struct identifier ignored_any }
 }
 
-/// An array and the index of its next element.
-struct Items(Array, u32);
+/// The remaining elements of an array, or fields of a struct.
+struct Items(vec::IntoIter<JsValue>);
 
 impl Items {
     /// Returns the next element, or `None` past the end or for a missing field.
     fn next(&mut self) -> Option<Json> {
-        self.1 += 1;
-        Some(Json(self.0.get(self.1 - 1))).filter(|item| !item.0.is_undefined())
+        self.0.next().filter(|item| !item.is_undefined()).map(Json)
     }
 }
 
@@ -160,7 +181,7 @@ impl<'de> de::MapAccess<'de> for Items {
     }
 
     fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> JsonResult<S::Value> {
-        seed.deserialize(self.next().ok_or(InvalidJson)?)
+        seed.deserialize(self.next().ok_or_else(invalid)?)
     }
 }
 
@@ -191,7 +212,7 @@ impl<'de> de::VariantAccess<'de> for Json {
         visitor.visit_seq(self.items()?)
     }
 
-    fn struct_variant<V: Visitor<'de>>(self, names: &[&str], visitor: V) -> JsonResult<V::Value> {
+    fn struct_variant<V: Visitor<'de>>(self, names: Names, visitor: V) -> JsonResult<V::Value> {
         visitor.visit_seq(self.fields(names)?)
     }
 }
