@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use faultline_chunk::chunk;
+use faultline_chunk::{Chunk, chunk, code};
 use faultline_course::{Block, Chart, Choice, Control, Dial, Goal, Prediction, Step, plain_text};
 use faultline_player::DialInput;
 use faultline_player::activity::DialState;
@@ -28,8 +28,32 @@ chunk! {
 }
 
 chunk! {
-    playground: fn show_playground(player: LessonPlayer, dares: Vec<Goal>, controls: Vec<Control>) -> LazyPane {
+    playground: pub fn show_playground(player: LessonPlayer, dares: Vec<Goal>, controls: Vec<Control>) -> LazyPane {
         Rc::new(move || view! { <PlaygroundPane player dares=dares.clone() controls=controls.clone()/> })
+    }
+}
+
+/// A function that renders the part of a step that is a `T`.
+type Render<T> = fn(LessonPlayer, T, Memo<Phase>) -> View;
+
+code! { dials: static DIAL: Render<Dial> = |player, dial, phase| view! { <DialControl player dial phase/> } }
+code! { tasks: static TASK: Render<Vec<Goal>> = task }
+
+/// Returns the chunks that [`StepScreen`] renders from without waiting. They share their files with the player's.
+pub fn view_chunks(step: &Step) -> Vec<&'static Chunk> {
+    let dial = step.dial.is_some().then_some(DIAL.chunk());
+    dial.into_iter().chain(has_task(step).then_some(TASK.chunk())).collect()
+}
+
+/// Returns `true` if the step has a task, or a repair that the learner can attack in one.
+fn has_task(step: &Step) -> bool {
+    step.task.is_some() || step.repairs().is_some()
+}
+
+fn task(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> View {
+    match goals.is_empty() {
+        true => view! { <TaskStatus player/> },
+        false => view! { <Goals player goals phase/> },
     }
 }
 
@@ -47,7 +71,8 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
     let dial = StoredValue::new(dial);
     let shows_dial = Memo::new(move |_| phase.get() >= Phase::Adjust);
     let dial = move || {
-        dial.get_value().filter(|_| shows_dial.get()).map(|dial| view! { <DialControl player dial phase/> })
+        let dial = dial.get_value().filter(|_| shows_dial.get())?;
+        Some(DIAL.get().ok()?(player, dial, phase))
     };
     let chart = chart.map(|chart| mount_chart(player, chart, phase));
     let goals = match content.playground.clone() {
@@ -55,8 +80,8 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
             show_playground(player, goals.clone(), playground.controls.clone())
         }),
         None if content.design.is_some() => design::view(player),
-        None if goals.is_empty() => view! { <TaskStatus player/> },
-        None => view! { <Goals player goals phase/> },
+        None if has_task(content) => TASK.get().ok().map(|render| render(player, goals, phase)).into_view(),
+        None => ().into_view(),
     };
     let why = view! { <Explanation player explanation/> };
     // The explanation goes below whatever it explains: the answer, or else the goal.

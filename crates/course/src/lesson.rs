@@ -286,7 +286,8 @@ pub struct Stage {
 /// A part of a lesson, for downloading only the code that it needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LessonPart {
-    FirstStep,
+    /// The step with this index.
+    Step(usize),
     Steps,
     /// The steps and the quiz.
     All,
@@ -369,37 +370,33 @@ impl Lesson {
         (settings, setup)
     }
 
-    fn steps_in(&self, scope: LessonPart) -> &[Step] {
-        if scope == LessonPart::FirstStep { self.steps.get(..1).unwrap_or_default() } else { &self.steps }
-    }
-
-    /// Returns the kind of figure of each run in `part` that has one.
-    pub fn figures(&self, part: LessonPart) -> impl Iterator<Item = faultline_model::FigureKind> {
-        let quiz = self.quiz.iter().filter(move |_| part == LessonPart::All);
-        let in_quiz = quiz.filter_map(|it| it.staging.as_ref()?.casting.as_ref()?.figure);
-        (0..self.steps_in(part).len()).filter_map(|step| self.casting_at(step).figure).chain(in_quiz)
-    }
-
-    /// Returns `true` if a node is drawn as a screen anywhere in `part`.
-    pub fn has_screens(&self, part: LessonPart) -> bool {
-        let quiz = self.quiz.iter().filter(|_| part == LessonPart::All);
-        let in_quiz = quiz.filter_map(|it| it.staging.as_ref()?.casting.as_ref());
-        let in_steps = self.steps_in(part).iter().filter_map(|step| step.casting.as_ref());
-        self.casting.has_screens() || in_steps.chain(in_quiz).any(Casting::has_screens)
+    /// Returns the steps that `part` consists of.
+    pub fn steps_in(&self, part: LessonPart) -> &[Step] {
+        match part {
+            LessonPart::Step(index) => self.steps.get(index..=index).unwrap_or_default(),
+            LessonPart::Steps | LessonPart::All => &self.steps,
+        }
     }
 
     /// Returns the protocol of the first step's stage.
     pub fn first_protocol(&self) -> &str {
-        self.stage_at(0).and_then(|(_, stage)| stage.settings.protocol.as_deref()).unwrap_or(&self.protocol)
+        self.protocol_at(0)
     }
 
-    /// Returns the distinct protocols of the runs in `scope`, starting with the lesson's default. If `scope` is the first
-    /// step, it starts with [`Lesson::first_protocol`] instead.
+    /// Returns the protocol of the stage in effect at `step`.
+    pub fn protocol_at(&self, step: usize) -> &str {
+        self.stage_at(step)
+            .and_then(|(_, stage)| stage.settings.protocol.as_deref())
+            .unwrap_or(&self.protocol)
+    }
+
+    /// Returns the distinct protocols of the runs in `scope`, starting with the lesson's default or, for a single step,
+    /// with [`Lesson::protocol_at`].
     pub fn protocols(&self, scope: LessonPart) -> Vec<&str> {
         let (steps, quiz) =
             (self.steps_in(scope), if scope == LessonPart::All { &self.quiz[..] } else { &[] });
         let mut protocols =
-            vec![if scope == LessonPart::FirstStep { self.first_protocol() } else { &self.protocol }];
+            vec![if let LessonPart::Step(step) = scope { self.protocol_at(step) } else { &self.protocol }];
         let trials = steps.iter().flat_map(Step::trials).chain(quiz.iter().flat_map(Question::trials));
         let stages = steps.iter().filter_map(|step| Some(&step.stage.as_ref()?.settings));
         let dials = steps.iter().filter_map(|step| Some(&step.dial.as_ref()?.scene));
@@ -448,7 +445,7 @@ impl Step {
     }
 
     /// Returns the runs of the step's answers.
-    fn trials(&self) -> impl Iterator<Item = &Trial> {
+    pub fn trials(&self) -> impl Iterator<Item = &Trial> {
         let options = self.prediction.iter().flat_map(|prediction| &prediction.options);
         options.filter_map(|option| option.belief.as_ref())
     }

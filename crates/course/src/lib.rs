@@ -25,7 +25,6 @@ pub use compiler::{
     CompileError, MAX_FILE_BYTES, MAX_PARTS, Translation, TranslationProblem, casting_of, compile,
     compile_all, init_presentations, is_step_title, rule_card_of, schema,
 };
-pub use faultline_scene::{SCREEN_CHUNK, figure_chunk};
 pub use labels::Labels;
 pub use lesson::{
     Aim, AimKind, Arrangement, ArrangementError, Blank, Casting, Chart, Choice, ClientRequest, Control,

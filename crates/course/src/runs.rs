@@ -138,6 +138,9 @@ pub enum PrepareError {
     /// The protocol or its settings are invalid.
     #[error(transparent)]
     Scenario(#[from] ScenarioError),
+    /// The code for the run hasn't been fetched.
+    #[error(transparent)]
+    NotLoaded(#[from] faultline_chunk::FetchError),
     /// A statement of `script` failed.
     #[error("the script for this run failed: {failure}")]
     Statement { script: String, failure: Box<ScriptFailure> },

@@ -60,6 +60,11 @@ impl Context {
         Some(self.run.as_ref()?.id)
     }
 
+    /// Returns `true` if the learner's own attempt is on the stage.
+    pub fn shows_attempt(&self) -> bool {
+        self.run_id() == Some(RunId::Attempt)
+    }
+
     /// Returns the caption of the run on the stage, which may be empty.
     pub fn caption(&self) -> String {
         let step = self.step();

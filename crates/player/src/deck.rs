@@ -5,7 +5,7 @@
 
 use faultline_course::Step;
 
-use crate::activity::{Activity, DesignPhase, DialState};
+use crate::activity::{DesignPhase, DialState};
 use crate::runner::Phase;
 use crate::{Player, RunId};
 
@@ -166,36 +166,38 @@ fn intro_card(activity: Option<Card>) -> Card {
 /// Returns the card that asks the learner to do something, if the step has one.
 fn activity_card(player: &Player, step: &Step) -> Option<Card> {
     let card = |kind, parts: &'static [Part]| Card { kind, parts, context: &[Part::Intro] };
-    match player.activity() {
-        _ if player.runner().phase() <= Phase::Watch => step.has_prediction().then_some(OPTIONS),
-        Activity::None | Activity::Ordering(_) => step.has_prediction().then_some(OPTIONS),
-        Activity::Task(task)
-            if task.is_over() && step.has_prediction() && player.question().is_revealed() =>
-        {
-            Some(OPTIONS)
-        }
-        Activity::Task(_) => Some(card(CardKind::Task, &[Part::Score, Part::Goal, Part::Progress])),
-        Activity::Repair(_) if player.task().is_some() => {
-            Some(card(CardKind::Task, &[Part::Answer, Part::Progress]))
-        }
-        Activity::Dial(_) if has_slider(step) => {
-            Some(card(CardKind::Choices, &[Part::Slider, Part::Progress]))
-        }
-        Activity::Dial(_) | Activity::Repair(_) => Some(OPTIONS),
-        Activity::Design(design) => {
-            let (parts, context): (&[Part], &[Part]) = match design.phase() {
-                DesignPhase::Drafting | DesignPhase::Searching => {
-                    (&[Part::Blanks, Part::Remark], &[Part::Aims])
-                }
-                DesignPhase::Diagnosing => (&[Part::Blanks, Part::Remark], &[Part::Aims, Part::Turns]),
-                _ => (&[Part::Blanks, Part::Turns], &[Part::Aims]),
-            };
-            Some(Card { kind: CardKind::Choices, parts, context })
-        }
+    let activity = player.activity();
+    if player.runner().phase() <= Phase::Watch || !activity.has_runs() {
+        step.has_prediction().then_some(OPTIONS)
+    } else if activity.repair().is_some() {
+        Some(if player.task().is_some() {
+            card(CardKind::Task, &[Part::Answer, Part::Progress])
+        } else {
+            OPTIONS
+        })
+    } else if activity.dial().is_some() {
+        Some(if has_slider(step) {
+            card(CardKind::Choices, &[Part::Slider, Part::Progress])
+        } else {
+            OPTIONS
+        })
+    } else if let Some(task) = activity.task() {
+        let shows_answer = task.is_over() && step.has_prediction() && player.question().is_revealed();
+        Some(if shows_answer {
+            OPTIONS
+        } else {
+            card(CardKind::Task, &[Part::Score, Part::Goal, Part::Progress])
+        })
+    } else if let Some(design) = activity.design() {
+        let (parts, context): (&[Part], &[Part]) = match design.phase() {
+            DesignPhase::Drafting | DesignPhase::Searching => (&[Part::Blanks, Part::Remark], &[Part::Aims]),
+            DesignPhase::Diagnosing => (&[Part::Blanks, Part::Remark], &[Part::Aims, Part::Turns]),
+            _ => (&[Part::Blanks, Part::Turns], &[Part::Aims]),
+        };
+        Some(Card { kind: CardKind::Choices, parts, context })
+    } else {
         // A playground's text changes by itself, and would push an introduction out while it's being read.
-        Activity::Playground(_) => {
-            Some(Card { kind: CardKind::Task, parts: &[Part::Playground], context: &[Part::Ticks] })
-        }
+        Some(Card { kind: CardKind::Task, parts: &[Part::Playground], context: &[Part::Ticks] })
     }
 }
 

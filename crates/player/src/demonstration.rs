@@ -4,10 +4,9 @@
 use faultline_course::Dial;
 use faultline_sim::Timeline;
 
-use crate::activity::{Activity, OrderingState};
+use crate::activity::{Activity, DialState, OrderingState, RepairState};
 use crate::context::Context;
 use crate::prepare::prepare_step;
-use crate::replays::replays;
 use crate::runner::Phase;
 use crate::{Command, Player, Result, RunId, Transport, script};
 
@@ -58,9 +57,8 @@ pub fn rewind(player: &mut Player, timeline: &Timeline, transport: Transport) ->
 pub(crate) fn start(player: &mut Player) -> Result {
     let cx = &mut player.cx;
     cx.is_demonstrating = true;
-    if let (Activity::Design(design), Some(RunId::Preview)) = (&mut player.activity, cx.run_id()) {
-        (replays()?.design.demonstrate)(design, false, cx);
-        return Ok(());
+    if player.activity.design().is_some() && cx.run_id() == Some(RunId::Preview) {
+        return load(player, RunId::Attack { survives: false });
     }
     let step = cx.step();
     let shows_solution = match cx.runner.phase() {
@@ -73,7 +71,7 @@ pub(crate) fn start(player: &mut Player) -> Result {
     match (cx.run_id(), step.goals.first()) {
         (Some(RunId::Linked { .. }), _) => Ok(()),
         (Some(RunId::Preview), _) => {
-            dial_order(cx).first().map_or(Ok(()), |&value| load_value(player, value))
+            dial_order(cx).first().map_or(Ok(()), |&value| load(player, RunId::Dial(value)))
         }
         (_, Some(goal)) if shows_solution => cx.load_demonstration(&goal.solution.clone()),
         // The step only discusses a finished run, so show how it got there.
@@ -99,22 +97,18 @@ pub(crate) fn play_next_run(player: &mut Player, timeline: &Timeline) -> Result 
         return Ok(());
     }
     match sequel(player) {
-        Some(Sequel::Dial(value)) => load_value(player, value)?,
+        Some(Sequel::Dial(value)) => load(player, RunId::Dial(value))?,
         Some(Sequel::FollowUp(index)) => {
             // A follow-up run may continue from the option that works, which needn't be the last.
-            match &mut player.activity {
-                Activity::Dial(dial) => dial.select_solution(),
-                Activity::Repair(repair) => repair.choice.select_solution(),
-                _ => {}
+            if let Some(repair) = player.activity.get_mut::<RepairState>() {
+                repair.choice.select_solution();
+            } else if let Some(dial) = player.activity.get_mut::<DialState>() {
+                dial.select_solution();
             }
             return script::play_follow_up(player, index);
         }
-        Some(Sequel::Order) => player.activity = Activity::Ordering(OrderingState::Revealed),
-        Some(Sequel::Survivor) => {
-            if let Activity::Design(design) = &mut player.activity {
-                (replays()?.design.demonstrate)(design, true, &mut player.cx);
-            }
-        }
+        Some(Sequel::Order) => player.activity = Activity::of(OrderingState::Revealed),
+        Some(Sequel::Survivor) => load(player, RunId::Attack { survives: true })?,
         None => restart(player)?,
     }
     player.cx.commands.push(Command::Play);
@@ -125,7 +119,7 @@ pub(crate) fn play_next_run(player: &mut Player, timeline: &Timeline) -> Result 
 fn sequel(player: &Player) -> Option<Sequel> {
     let follow_up = |index| (index < player.cx.step().follow_ups.len()).then_some(Sequel::FollowUp(index));
     match player.run_id()? {
-        _ if matches!(player.activity, Activity::Ordering(OrderingState::Unsolved)) => Some(Sequel::Order),
+        _ if player.activity.ordering() == Some(OrderingState::Unsolved) => Some(Sequel::Order),
         RunId::Dial(value) | RunId::Flaw(value) => {
             let next = dial_order(&player.cx).into_iter().skip_while(|other| *other != value).nth(1);
             next.map(Sequel::Dial).or(follow_up(0))
@@ -137,12 +131,8 @@ fn sequel(player: &Player) -> Option<Sequel> {
     }
 }
 
-fn load_value(player: &mut Player, value: usize) -> Result {
-    match &mut player.activity {
-        Activity::Dial(dial) => dial.load(value, &mut player.cx),
-        Activity::Repair(repair) => (replays()?.repair.load)(repair, value, &mut player.cx),
-        _ => Ok(()),
-    }
+fn load(player: &mut Player, run: RunId) -> Result {
+    player.activity.machine.demonstrate(run, &mut player.cx)
 }
 
 /// Returns the values of the step's dial in [`Dial::demonstration_order`].

@@ -17,6 +17,7 @@
 pub mod activity;
 pub mod attack;
 pub mod caption;
+mod chunks;
 mod command;
 mod context;
 pub mod deck;
@@ -35,7 +36,6 @@ mod progress;
 mod question;
 mod reasons;
 pub mod rehearsal;
-mod replays;
 mod reservations;
 mod review;
 pub mod rule_card;
@@ -50,6 +50,7 @@ mod tests;
 pub mod tools;
 mod watcher;
 
+pub use chunks::{activity_chunks, all_chunks, chunks_for, common_chunks};
 pub use command::{Command, Feedback};
 pub use input::{
     AttemptInput, DesignAction, DesignInput, DialInput, Input, Navigation, PlaygroundInput, QuestionInput,
@@ -62,7 +63,6 @@ pub use progress::{
     GoalCost, LessonProgress, PROGRESS_VERSION, PredictionAnswer, Progress, QuizAnswer, SavedDesign,
 };
 pub use question::{Question, Trial};
-pub use replays::{fetch_replays, needs_replays};
 pub use review::{REVIEW_INTERVAL_DAYS, Review};
 pub use staging::still_staging;
 pub use summary_map::PlottedRun;

@@ -5,11 +5,11 @@ use faultline_scene::{Scene, Staging, Target};
 use faultline_sim::{Timeline, WorldView};
 
 use crate::activity::{Activity, OrderingState, PlaygroundState, TaskState};
+use crate::chunks::REPLAYS;
 use crate::context::Context;
 use crate::gestures::{GestureRecognizer, Intent};
 use crate::playback::Motion;
 use crate::prepare::{PreparedRun, prepare_step};
-use crate::replays::replays;
 use crate::runner::{LessonRunner, Phase, Screen};
 use crate::task::Inquiry;
 use crate::{
@@ -100,12 +100,12 @@ impl Player {
 
     /// Returns the task, while the learner's attempt is on the stage.
     pub fn task(&self) -> Option<&TaskState> {
-        self.activity.task().filter(|_| self.run_id() == Some(RunId::Attempt))
+        self.activity.task().filter(|_| self.cx.shows_attempt())
     }
 
     /// Returns the playground, while it's on the stage.
     pub fn playground(&self) -> Option<&PlaygroundState> {
-        self.activity.playground().filter(|_| self.run_id() == Some(RunId::Attempt))
+        self.activity.playground().filter(|_| self.cx.shows_attempt())
     }
 
     /// Returns `true` if a playground is paused, and its messages wait for a tap.
@@ -115,8 +115,7 @@ impl Player {
 
     /// Returns the ordering exercise, while it replaces the stage.
     pub fn ordering(&self) -> Option<OrderingState> {
-        let Activity::Ordering(state) = self.activity else { return None };
-        OrderingState::is_due(&self.cx).then_some(state)
+        self.activity.ordering().filter(|_| OrderingState::is_due(&self.cx))
     }
 
     /// Returns the trial, while it's on the stage.
@@ -138,13 +137,7 @@ impl Player {
 
     /// Returns the words under a dial's value, and whether they do without a "Not quite".
     pub fn dial_feedback(&self, value: usize) -> Option<(Vec<Inline>, bool)> {
-        if let Some(repair) = self.activity().repair() {
-            // A repair's report has its own verdict.
-            return Some((repair.report(value, self.run_id()?)?, true));
-        }
-        let dial = self.activity().dial()?;
-        let text = dial.feedback(value, self.runner().phase())?;
-        Some((vec![Inline::Text(text.to_owned())], dial.is_exploring(value)))
+        self.activity.machine.dial_feedback(value, &self.cx)
     }
 
     /// Like [`Player::dial_feedback`], for the selected value or the failed attempt.
@@ -157,7 +150,7 @@ impl Player {
 
     /// Returns the question that the driver should answer with [`Input::Advise`], if any.
     pub fn inquiry(&self) -> Option<Inquiry> {
-        self.activity.inquiry(&self.cx).filter(|_| !self.cx.is_demonstrating)
+        self.activity.machine.open_inquiry(&self.cx).filter(|_| !self.cx.is_demonstrating)
     }
 
     /// Returns the effect of the main button, or `None` if the learner acts elsewhere.
@@ -185,11 +178,7 @@ impl Player {
             staging.overlay.handles = self.activity.handles(&self.cx, timeline, view);
         }
         staging.overlay.held_at = self.holds_messages().then_some(view.time);
-        if let Some(design) = self.activity.design()
-            && let Ok(replays) = replays()
-        {
-            (replays.design.annotate)(design, &mut staging.overlay, &self.cx, timeline);
-        }
+        self.activity.machine.annotate(&mut staging, &self.cx, timeline);
         self.gestures.draw(&mut staging.overlay);
         staging
     }
@@ -214,7 +203,8 @@ impl Player {
     pub fn new(runner: LessonRunner, seed: Option<u64>) -> Player {
         let cx = Context::new(runner, Settings { seed, ..Settings::default() });
         Player {
-            activity: Activity::new(cx.step(), cx.step_index()),
+            // The first input reports a missing chunk.
+            activity: Activity::new(cx.step(), cx.step_index()).unwrap_or_default(),
             cx,
             gestures: GestureRecognizer::default(),
             trial: None,
@@ -244,7 +234,7 @@ impl Player {
                 };
                 self.proceed(motion, timeline)?;
                 // A task may have a move that was waiting for playback.
-                self.activity.update(input, &mut self.cx, timeline)
+                self.activity.machine.update(input, &mut self.cx, timeline)
             }
             _ => {
                 match input {
@@ -252,7 +242,7 @@ impl Player {
                     Input::Attempt(AttemptInput::Reset) => self.gestures = GestureRecognizer::default(),
                     _ => {}
                 }
-                self.activity.update(input, &mut self.cx, timeline)
+                self.activity.machine.update(input, &mut self.cx, timeline)
             }
         }
     }
@@ -263,10 +253,7 @@ impl Player {
             Navigation::Enter => return self.enter(),
             Navigation::Primary => return self.press_primary(timeline, transport),
             Navigation::Demonstrate => return demonstration::start(self),
-            Navigation::Adopt(screen) => {
-                self.adopt(*screen, timeline);
-                return Ok(());
-            }
+            Navigation::Adopt(screen) => return self.adopt(*screen, timeline),
             Navigation::Next => _ = self.cx.runner.advance(),
             Navigation::Back => _ = self.cx.runner.back(),
             Navigation::GoTo(step) => self.cx.runner.go_to(*step),
@@ -277,24 +264,24 @@ impl Player {
         }
         self.cx.commands.extend([Command::Pause, Command::Show(Feedback::Screen(screen))]);
         if screen == Screen::End {
-            self.start_visit();
-            return Ok(());
+            return self.start_visit();
         }
         self.enter()
     }
 
     /// Forgets the last visit to a step and its run, except for the goals that were earned in it.
-    pub(crate) fn start_visit(&mut self) {
+    pub(crate) fn start_visit(&mut self) -> Result {
         self.cx.runner = self.settled_runner();
         self.cx.stage_lesson(self.cx.runner.lesson().clone());
-        self.activity = Activity::new(self.cx.step(), self.cx.step_index());
-        (self.cx.run, self.gestures, self.trial) = Default::default();
+        (self.cx.run, self.activity, self.gestures, self.trial) = Default::default();
+        self.activity = Activity::new(self.cx.step(), self.cx.step_index())?;
+        Ok(())
     }
 
     /// Loads the run that the current step begins with, and leaves it paused.
     pub(crate) fn load_step(&mut self) -> Result {
-        self.start_visit();
-        self.activity.enter(&mut self.cx)
+        self.start_visit()?;
+        self.activity.machine.enter(&mut self.cx)
     }
 
     /// Enters the current step. A playground starts running, and an answered prediction opens at its outcome, which is
@@ -303,33 +290,26 @@ impl Player {
         self.load_step()?;
         self.cx.commands.extend(self.playground().and_then(PlaygroundState::autoplay));
         let is_answered = self.cx.step().has_prediction() && self.cx.runner.phase() == Phase::Done;
-        if is_answered && matches!(self.activity, Activity::None | Activity::Ordering(_)) {
+        if is_answered && !self.activity.has_runs() {
             script::show_outcome(&mut self.cx)?;
         }
         Ok(())
     }
 
-    fn adopt(&mut self, screen: Option<Screen>, timeline: &Timeline) {
+    fn adopt(&mut self, screen: Option<Screen>, timeline: &Timeline) -> Result {
         if !screen.is_some_and(|screen| self.cx.runner.open_screen(screen)) {
             self.cx.runner.open_step_of(timeline.scenario());
         }
-        self.start_visit();
-        if let Activity::Playground(playground) = &mut self.activity
-            && playground.adopt(&mut self.cx, timeline)
-        {
-            return;
-        }
-        if let Activity::Design(design) = &mut self.activity
-            && let Ok(replays) = replays()
-            && (replays.design.adopt)(design, &mut self.cx, timeline)
-        {
-            return;
+        self.start_visit()?;
+        if self.activity.machine.adopt(&mut self.cx, timeline) {
+            return Ok(());
         }
         let own = prepare_step(&self.cx.lesson, self.cx.step_index(), &Settings::default());
         let is_changed = !own.is_ok_and(|PreparedRun { timeline: own, .. }| {
             own.scenario() == timeline.scenario() && own.interventions().starts_with(timeline.interventions())
         });
         self.cx.follow(RunId::Linked { is_changed }, timeline);
+        Ok(())
     }
 
     fn press_primary(&mut self, timeline: &Timeline, transport: Transport) -> Result {
@@ -363,10 +343,10 @@ impl Player {
                 }
             }
             (QuestionInput::AnswerQuiz { question, option }, _) => {
-                (replays()?.quiz.answer)(cx, question, option)?
+                (REPLAYS.get()?.answer_quiz)(cx, question, option)?
             }
             (QuestionInput::RetryQuiz, _) => cx.runner.retry_quiz(),
-            (QuestionInput::ShowQuizRun(question), _) => (replays()?.quiz.show_run)(cx, question)?,
+            (QuestionInput::ShowQuizRun(question), _) => (REPLAYS.get()?.show_quiz_run)(cx, question)?,
             (QuestionInput::ShowTrial(_), Some(RunId::Trial)) => {}
             (QuestionInput::ShowTrial(option), _) => self.trial = Trial::open(cx, option, timeline)?,
             (QuestionInput::ShowOwnRun, Some(RunId::Trial)) => {
@@ -401,7 +381,7 @@ impl Player {
             _ => offer.tap_through(touch, world),
         };
         match self.gestures.interpret(meant.as_ref().unwrap_or(touch), &offer, world.cast()) {
-            Intent::Move(chosen) => self.activity.make_move(chosen, &mut self.cx, timeline)?,
+            Intent::Move(chosen) => self.activity.machine.make_move(chosen, &mut self.cx, timeline)?,
             Intent::Remark(target, text) => self.cx.show(Feedback::Remark(target, text)),
             Intent::Pick(_, text) => self.cx.show(Feedback::Announcement(text)),
             Intent::Inspect(target) => {
@@ -422,7 +402,7 @@ impl Player {
             report.notes.iter().map(|&note| run.notes[note].text.clone()).filter(|text| !text.is_empty());
         let spoken = notes.chain(crate::reasons::announcement(&run.pacing.labels, timeline));
         self.cx.commands.extend(spoken.map(|text| Command::Show(Feedback::Announcement(text))));
-        self.activity.on_event(report, &mut self.cx, timeline);
+        self.activity.machine.on_event(report, &mut self.cx, timeline);
         let motion = self.cx.run.as_mut().map_or(Motion::Finish, |run| run.after_event(is_guided));
         self.proceed(motion, timeline)
     }
@@ -441,6 +421,6 @@ impl Player {
         if is_first && matches!(self.run_id(), Some(RunId::Main | RunId::FollowUp(_))) {
             script::finish(&mut self.cx);
         }
-        self.activity.on_finish(is_first, &mut self.cx, timeline)
+        self.activity.machine.on_finish(is_first, &mut self.cx, timeline)
     }
 }

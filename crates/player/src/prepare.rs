@@ -1,15 +1,15 @@
 //! Executes a lesson's scripts to prepare its runs for display.
 
 use faultline_course::runs::{PrepareError, new_timeline, run_script};
-use faultline_course::{Lesson, Note, ScriptedRun, Settings, Stage, Step};
+use faultline_course::{Lesson, Note, Rules, ScriptedRun, Settings, Stage, Step};
 use faultline_i18n::tr;
 use faultline_sim::script::FailureReason;
 use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Scenario, Script, Timeline};
 
 use crate::Watcher;
+use crate::chunks::{REPLAYS, TASKS};
 use crate::evaluate_along;
 use crate::moves::{move_keys, play_opening, replay_move};
-use crate::replays::replays;
 
 /// A run that was executed in advance, with the cursor at the learner's starting point.
 pub struct PreparedRun {
@@ -18,6 +18,15 @@ pub struct PreparedRun {
     pub outcome: Option<u32>,
     /// The annotations for the run.
     pub notes: Vec<Note>,
+}
+
+impl PreparedRun {
+    /// Makes the cursor position the outcome, and returns to `start`.
+    fn rewound_to(mut self, start: u32) -> PreparedRun {
+        self.outcome = Some(self.timeline.cursor());
+        self.timeline.seek(start);
+        self
+    }
 }
 
 /// A trial that ran to completion or to its first failure.
@@ -57,11 +66,21 @@ pub fn prepare_setup(
     step: usize,
     overrides: &Settings,
 ) -> Result<PreparedRun, PrepareError> {
+    let mut run = run_setup(lesson, step, overrides)?;
+    lesson.steps.get(step).and_then(Step::turn_rules).inspect(|rules| rules.settle(&mut run.timeline));
+    Ok(run)
+}
+
+/// Like [`prepare_setup`], for a step that has no turns, and so no first decision to advance to.
+pub(crate) fn run_setup(
+    lesson: &Lesson,
+    step: usize,
+    overrides: &Settings,
+) -> Result<PreparedRun, PrepareError> {
     let default_stage = Stage::default();
     let (_, stage) = lesson.stage_at(step).unwrap_or((step, &default_stage));
     let mut timeline = new_timeline(lesson.scenario(&stage.settings.with(overrides)))?;
     run_script(&mut timeline, &stage.before)?;
-    lesson.steps.get(step).and_then(Step::turn_rules).inspect(|rules| rules.settle(&mut timeline));
     let notes = lesson.steps.get(step).map(|step| step.notes.clone()).unwrap_or_default();
     Ok(PreparedRun { timeline, outcome: None, notes })
 }
@@ -88,7 +107,10 @@ pub fn prepare_dial(
     let dial = lesson.steps.get(step)?.dial.as_ref()?;
     let dial_scene = dial.scene_at(value)?;
     if dial.repairs.is_some() {
-        let replay = replays().and_then(|it| (it.repair.replay_attack)(lesson, step, value, ""));
+        let replay = REPLAYS
+            .get()
+            .map_err(PrepareError::from)
+            .and_then(|it| (it.replay_attack)(lesson, step, value, ""));
         return Some(replay.map(|replay| (replay.run, dial.feedback_for(value).is_none())));
     }
     Some(prepare_scene(lesson, step, &dial_scene).map(|mut run| {
@@ -178,7 +200,7 @@ pub(crate) fn alternative_runs(
             Some(prepare_dial(lesson, index, first_follow_up - 1 - run)?.map(|(run, _)| run))
         }
     });
-    let attacks = replays().map(|it| (it.design.stored_runs)(lesson, index));
+    let attacks = step.design.as_ref().and_then(|_| Some((REPLAYS.get().ok()?.stored_runs)(lesson, index)));
     scripted.chain(attacks.into_iter().flatten())
 }
 
@@ -188,20 +210,29 @@ pub(crate) fn prepare_attempt(
     step: usize,
     script: &str,
 ) -> Result<PreparedRun, PrepareError> {
+    if let Some(rules) = lesson.steps.get(step).and_then(|step| step.task.as_ref()) {
+        return (TASKS.get()?.prepare_moves)(lesson, step, rules, script);
+    }
+    let mut run = run_setup(lesson, step, &Settings::default())?;
+    let start = run.timeline.cursor();
+    run_script(&mut run.timeline, script)?;
+    Ok(run.rewound_to(start))
+}
+
+/// Prepares an attempt at the step's task, which has these `rules`. `keys` lists its moves, one per line.
+pub(crate) fn prepare_moves(
+    lesson: &Lesson,
+    step: usize,
+    rules: &Rules,
+    keys: &str,
+) -> Result<PreparedRun, PrepareError> {
     let mut run = prepare_setup(lesson, step, &Settings::default())?;
     let mut made = play_opening(lesson, step, &mut run.timeline)?;
     let start = run.timeline.cursor();
-    match lesson.steps.get(step).and_then(|step| step.task.as_ref()) {
-        Some(rules) => {
-            move_keys(script)
-                .into_iter()
-                .for_each(|key| _ = replay_move(&mut run.timeline, rules, &mut made, key));
-        }
-        None => run_script(&mut run.timeline, script)?,
+    for key in move_keys(keys) {
+        replay_move(&mut run.timeline, rules, &mut made, key);
     }
-    run.outcome = Some(run.timeline.cursor());
-    run.timeline.seek(start);
-    Ok(run)
+    Ok(run.rewound_to(start))
 }
 
 /// Prepares the follow-up run at `index`, given the keys of the learner's moves and the dial value they chose.

@@ -9,7 +9,7 @@
 use faultline_course::{Goal, Lesson, RuleCard, Step};
 use faultline_sim::Timeline;
 
-use crate::activity::{Activity, OrderingState};
+use crate::activity::{Activity, OrderingState, PlaygroundState};
 use crate::demonstration::dial_order;
 use crate::moves::{Move, move_keys};
 use crate::playback::{Animation, SavedRun};
@@ -290,8 +290,7 @@ impl Presenter {
             return player.load_step();
         }
         player.cx.runner.open_screen(Screen::End);
-        player.start_visit();
-        Ok(())
+        player.start_visit()
     }
 
     fn perform(&mut self, beat: Beat, player: &mut Player, timeline: &Timeline) -> Result {
@@ -323,16 +322,14 @@ impl Presenter {
                 }
                 send(player, AttemptInput::Move(key).into())?;
             }
-            Beat::Solve => match &mut player.activity {
-                Activity::Ordering(state) => {
-                    *state = OrderingState::Revealed;
-                    send(player, Input::Ordered)?;
-                }
-                Activity::Dial(_) => send(player, DialInput::ChooseNone.into())?,
-                // In a draft, every repair may fail.
-                Activity::Repair(_) => player.cx.runner.finish(Phase::Adjust),
-                _ => self.solve_dare(player)?,
-            },
+            Beat::Solve if player.activity.ordering().is_some() => {
+                player.activity = Activity::of(OrderingState::Revealed);
+                send(player, Input::Ordered)?;
+            }
+            // In a draft, every repair may fail.
+            Beat::Solve if player.activity.repair().is_some() => player.cx.runner.finish(Phase::Adjust),
+            Beat::Solve if player.activity.dial().is_some() => send(player, DialInput::ChooseNone.into())?,
+            Beat::Solve => self.solve_dare(player)?,
             Beat::Next => {
                 self.neighbor(&player.cx.lesson, 1).map_or(Ok(()), |slide| self.open(slide, player))?
             }
@@ -348,7 +345,7 @@ impl Presenter {
         run.outcome = Some(find_outcome(&mut run.timeline, &goal.predicate, end));
         run.timeline.seek(start);
         self.state.solutions += 1;
-        if let Activity::Playground(playground) = &mut player.activity {
+        if let Some(playground) = player.activity.get_mut::<PlaygroundState>() {
             playground.present_next(&player.cx);
         }
         player.cx.load(RunId::Attempt, run);
@@ -367,7 +364,7 @@ impl Presenter {
 
     fn restore(&mut self, snapshot: Snapshot, player: &mut Player) -> Result {
         let Snapshot { state, runner, activity, run } = snapshot;
-        player.start_visit();
+        player.start_visit()?;
         (self.state, player.cx.runner, player.activity) = (state, runner, activity);
         match run.map(SavedRun::restore) {
             Some(Some((playback, timeline))) => {

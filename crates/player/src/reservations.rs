@@ -1,13 +1,12 @@
 //! Reserves room on the stage for all of a step's runs in advance, so that nothing moves while they play.
 
-use faultline_course::moves::Spent;
 use faultline_course::{Lesson, Note, Step};
 use faultline_model::Cast;
 use faultline_scene::{Banner, Handle, Overlay, Requirements, describe};
 use faultline_sim::{AnyWorld, Timeline};
 
 use crate::Watcher;
-use crate::activity::clock_handle;
+use crate::chunks::{DIALS, PLAYGROUND, TASKS};
 use crate::prepare::{PreparedRun, alternative_runs};
 use crate::staging::{banner, place_notes};
 
@@ -116,7 +115,15 @@ impl Reservations {
 
 /// Returns the handles that `world` would have in the step with its whole budget left.
 fn possible_handles(step: &Step, world: &dyn AnyWorld) -> Vec<Handle> {
-    let rules = step.rules().into_iter();
-    let handles = rules.flat_map(|rules| rules.handles(world, &rules.legal_moves(world, &Spent::default())));
-    handles.chain(step.dial.as_ref().and_then(|dial| clock_handle(dial, world, 0))).collect()
+    let handles = match step {
+        Step { task: Some(rules), .. } => TASKS.get().map(|code| (code.possible_handles)(rules, world)),
+        Step { playground: Some(it), .. } => {
+            PLAYGROUND.get().map(|code| (code.possible_handles)(&it.rules, world))
+        }
+        Step { dial: Some(dial), .. } => {
+            DIALS.get().map(|code| Vec::from_iter((code.clock_handle)(dial, world, 0)))
+        }
+        _ => Ok(vec![]),
+    };
+    handles.unwrap_or_default()
 }

@@ -1,5 +1,6 @@
 //! The lesson's contribution to the stage: the cast, the banner and the notes.
 
+mod chunks;
 mod outage;
 mod past;
 
@@ -11,6 +12,7 @@ use faultline_sim::{
     system_verdict,
 };
 
+pub(crate) use self::chunks::stage_chunks;
 use self::past::Past;
 use crate::activity::{TaskState, introduce_gremlin};
 use crate::context::Context;
@@ -56,14 +58,6 @@ pub(crate) fn of_run(cx: &Context, task: Option<&TaskState>, timeline: &Timeline
     } else {
         annotate(step, run, timeline, is_at_end, is_secret)
     };
-    if staging.casting.has_tools
-        && let Some(banner) = &mut overlay.banner
-        && let Some(SystemVerdict { tone, text, nodes }) =
-            outage::verdict(banner.tone, &staging.casting, timeline, run.start())
-    {
-        *banner = Banner { tone, text, ..Banner::default() };
-        overlay.outlines = nodes.into_iter().map(|node| (node, tone)).collect();
-    }
     // A healthy system is no success for a learner who is trying to break it.
     if task.is_some()
         && phase == Phase::Solve
@@ -78,6 +72,18 @@ pub(crate) fn of_run(cx: &Context, task: Option<&TaskState>, timeline: &Timeline
     }
     overlay.arriving = run.animation.playhead.arriving().to_vec();
     Staging { overlay, requirements: cx.reservations.get(index, &run.cast), ..staging }
+}
+
+/// Replaces a sandbox's banner if it would reassure while the system can't work. `start` is the end of the run's setup.
+pub(crate) fn report_outage(staging: &mut Staging, timeline: &Timeline, start: u32) {
+    let Staging { overlay, casting, .. } = staging;
+    if let Some(banner) = &mut overlay.banner
+        && let Some(SystemVerdict { tone, text, nodes }) =
+            outage::verdict(banner.tone, casting, timeline, start)
+    {
+        *banner = Banner { tone, text, ..Banner::default() };
+        overlay.outlines = nodes.into_iter().map(|node| (node, tone)).collect();
+    }
 }
 
 /// Returns the cast and the arrangement of a step. A skewed clock would give away an outcome that `is_secret`.

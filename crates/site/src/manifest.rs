@@ -1,8 +1,9 @@
 //! The description of the pages from which `xtask/src/pages` writes their HTML documents.
 
 use faultline_course::sandbox::Sandbox;
-use faultline_course::{Lesson, LessonPart, SCREEN_CHUNK, figure_chunk, glossary};
+use faultline_course::{Lesson, LessonPart, glossary};
 use faultline_model::text::escape;
+use faultline_player::{chunks_for, common_chunks};
 use serde::Serialize;
 
 use crate::BuildInfo;
@@ -75,16 +76,17 @@ fn startup_chunks(page: &Page) -> Vec<String> {
     let mut names = vec![section];
     names.extend(page.protocol.as_deref());
     names.extend(["extras", "panes"].into_iter().filter(|_| section == "sandbox"));
+    names.extend((section == "embed").then_some("api"));
+    let loads_by_step = matches!(section, "lesson" | "puzzles") || section == "embed" && lesson.is_some();
+    if !loads_by_step {
+        names.extend(common_chunks().iter().map(|chunk| chunk.name()));
+    }
     if let Some(lesson) = &lesson {
-        names.extend(lesson.protocols(LessonPart::FirstStep));
-        if let Some(kind) = lesson.figures(LessonPart::FirstStep).next() {
-            names.push(figure_chunk(kind));
-        }
-        names.extend(lesson.has_screens(LessonPart::FirstStep).then_some(SCREEN_CHUNK));
+        names.extend(chunks_for(lesson, LessonPart::Step(0)).iter().map(|chunk| chunk.name()));
         names.extend(lesson.starts_with_figures().then_some("figures"));
         let first = lesson.steps.first();
         names.extend(first.is_some_and(|step| step.order.is_some()).then_some("order"));
-        names.extend(first.is_some_and(|step| step.playground.is_some()).then_some("playground"));
+        names.extend(first.is_some_and(|step| step.design.is_some()).then_some("gremlin"));
     }
     names.into_iter().map(|name| name.replace('-', "_")).collect()
 }
@@ -114,10 +116,14 @@ mod tests {
     #[test]
     fn names_the_chunks_for_startup() {
         let chunks = |path| entry(path, Some("two-phase-commit")).chunks;
-        assert_eq!(entry("", None).chunks, ["home"]);
+        let common: Vec<_> = common_chunks().iter().map(|chunk| chunk.name()).collect();
+        assert_eq!(entry("", None).chunks, [vec!["home"], common.clone()].concat());
         assert_eq!(chunks("sandbox/"), [""; 0]);
         assert_eq!(chunks("lesson/atomic-commit/"), ["lesson", "two_phase_commit"]);
-        assert_eq!(chunks("sandbox/two-phase-commit/"), ["sandbox", "two_phase_commit", "extras", "panes"]);
+        assert_eq!(
+            chunks("sandbox/two-phase-commit/"),
+            [vec!["sandbox", "two_phase_commit", "extras", "panes"], common].concat()
+        );
     }
 
     #[test]

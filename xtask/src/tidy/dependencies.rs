@@ -42,6 +42,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     (
         "faultline-course",
         &[
+            "faultline-chunk",
             "faultline-i18n",
             "faultline-model",
             "faultline-sim",

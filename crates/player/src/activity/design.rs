@@ -11,15 +11,16 @@ mod showing;
 use faultline_course::moves::Spent;
 use faultline_course::{DesignTask, Failure, Inline, plain_text};
 use faultline_i18n::tr;
-use faultline_scene::{Banner, Gremlin, Overlay};
+use faultline_scene::{Banner, Gremlin, Overlay, Staging};
 use faultline_sim::Timeline;
 
 use self::showing::{Showing, faults_left};
+use super::Machine;
 use super::hints::HintCost;
 use crate::attack::{Turn, list};
 use crate::context::Context;
 use crate::prepare::prepare_setup;
-use crate::{DesignAction, DesignInput, Feedback, Question, Result, RunId};
+use crate::{AttemptInput, DesignAction, DesignInput, Feedback, Input, Question, Result, RunId};
 
 /// The point that the learner has reached with their current design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -141,17 +142,6 @@ impl DesignState {
     fn differences(&self, design: &[usize]) -> impl Iterator<Item = usize> {
         (0..design.len()).filter(move |&blank| self.picks[blank] != Some(design[blank]))
     }
-
-    /// Adds the gremlin to the frame at the cursor, and words its banner.
-    pub(crate) fn annotate(&self, overlay: &mut Overlay, cx: &Context, timeline: &Timeline) {
-        match (cx.run_id(), &self.showing) {
-            (Some(RunId::Attack { .. }), Some(showing)) if showing.is_on_stage(timeline) => {
-                showing.annotate(overlay, &self.task, timeline)
-            }
-            (Some(RunId::Preview), _) => introduce_gremlin(overlay, &self.task),
-            _ => {}
-        }
-    }
 }
 
 /// Puts the gremlin on a stage that it has yet to attack, and states its budget.
@@ -189,7 +179,7 @@ fn is_dominated(task: &DesignTask, aim: usize) -> bool {
 
 /// Transitions.
 impl DesignState {
-    pub(super) fn new(task: &DesignTask) -> DesignState {
+    pub(crate) fn new(task: &DesignTask) -> DesignState {
         DesignState {
             task: task.clone(),
             picks: vec![None; task.blanks.len()],
@@ -201,53 +191,7 @@ impl DesignState {
         }
     }
 
-    /// Restores the saved design. One that has won opens at its last frame.
-    pub(crate) fn enter(&mut self, cx: &mut Context) -> Result {
-        let saved = cx.runner.saved_design().cloned().unwrap_or_default();
-        for ((pick, blank), value) in self.picks.iter_mut().zip(&self.task.blanks).zip(&saved.choices) {
-            *pick = blank.choices.iter().position(|choice| choice == value);
-        }
-        match self.stored_showing(cx).filter(|showing| saved.is_solved && showing.survives) {
-            Some(showing) => {
-                (self.phase, self.showing) = (DesignPhase::Watching, Some(showing));
-                self.press(DesignAction::SkipToEnd, cx)
-            }
-            None => self.draft(cx),
-        }
-    }
-
-    /// Continues a linked run if it's part of a stored attack. Returns `false` if it isn't.
-    pub(crate) fn adopt(&mut self, cx: &mut Context, timeline: &Timeline) -> bool {
-        let base = cx.lesson.settings_at(cx.step_index());
-        let is_linked = |picks: &Vec<usize>| {
-            cx.lesson.scenario(&base.with(&self.task.settings(picks))) == *timeline.scenario()
-        };
-        let Some(picks) = self.task.designs().into_iter().find(is_linked) else { return false };
-        let Some(Ok(mut showing)) = self.task.verdict(&picks).map(|it| Showing::new(cx, it)) else {
-            return false;
-        };
-        if !showing.adopt(cx, timeline) {
-            return false;
-        }
-        // In a puzzle, someone else's design is both an attempt and a hint.
-        if cx.runner.record_attempt(&self.task.name(&picks)) {
-            cx.runner.record_hint();
-        }
-        self.picks = picks.into_iter().map(Some).collect();
-        (self.phase, self.showing) = (DesignPhase::Watching, Some(showing));
-        true
-    }
-
-    /// Loads the whole attack on a near miss or, with `survives`, on a survivor.
-    pub(crate) fn demonstrate(&mut self, survives: bool, cx: &mut Context) {
-        let design = if survives { self.task.survivors().next() } else { self.task.near_miss() };
-        let Some(design) = design else { return };
-        self.picks = design.iter().copied().map(Some).collect();
-        self.showing = self.stored_showing(cx);
-        self.showing.iter().for_each(|showing| showing.load_whole(cx));
-    }
-
-    pub(crate) fn update(&mut self, input: DesignInput, cx: &mut Context) -> Result {
+    fn handle(&mut self, input: DesignInput, cx: &mut Context) -> Result {
         match input {
             DesignInput::Choose { blank, choice } => return self.choose([(blank, choice)], cx),
             DesignInput::Propose(picks) => return self.choose(picks.into_iter().enumerate(), cx),
@@ -335,7 +279,7 @@ impl DesignState {
     }
 
     /// Handles the end of a turn.
-    pub(crate) fn on_finish(&mut self, cx: &mut Context, timeline: &Timeline) {
+    fn finish_turn(&mut self, cx: &mut Context, timeline: &Timeline) {
         let Some(showing) = self.showing.as_ref().filter(|_| self.phase == DesignPhase::Watching) else {
             return;
         };
@@ -390,7 +334,7 @@ impl DesignState {
     }
 
     /// Gives the author's next hint, or else one choice of the nearest survivor.
-    pub(crate) fn hint(&mut self, cx: &mut Context) {
+    fn hint(&mut self, cx: &mut Context) {
         if !self.has_hint() {
             return;
         }
@@ -416,6 +360,83 @@ impl DesignState {
     fn say(&mut self, remark: Vec<Inline>, cx: &mut Context) {
         cx.show(Feedback::Verdict(plain_text(&remark)));
         self.remark = remark;
+    }
+}
+
+impl Machine for DesignState {
+    /// Restores the saved design. One that has won opens at its last frame.
+    fn enter(&mut self, cx: &mut Context) -> Result {
+        let saved = cx.runner.saved_design().cloned().unwrap_or_default();
+        for ((pick, blank), value) in self.picks.iter_mut().zip(&self.task.blanks).zip(&saved.choices) {
+            *pick = blank.choices.iter().position(|choice| choice == value);
+        }
+        match self.stored_showing(cx).filter(|showing| saved.is_solved && showing.survives) {
+            Some(showing) => {
+                (self.phase, self.showing) = (DesignPhase::Watching, Some(showing));
+                self.press(DesignAction::SkipToEnd, cx)
+            }
+            None => self.draft(cx),
+        }
+    }
+
+    /// Continues a linked run if it's part of a stored attack. Returns `false` if it isn't.
+    fn adopt(&mut self, cx: &mut Context, timeline: &Timeline) -> bool {
+        let base = cx.lesson.settings_at(cx.step_index());
+        let is_linked = |picks: &Vec<usize>| {
+            cx.lesson.scenario(&base.with(&self.task.settings(picks))) == *timeline.scenario()
+        };
+        let Some(picks) = self.task.designs().into_iter().find(is_linked) else { return false };
+        let Some(Ok(mut showing)) = self.task.verdict(&picks).map(|it| Showing::new(cx, it)) else {
+            return false;
+        };
+        if !showing.adopt(cx, timeline) {
+            return false;
+        }
+        // In a puzzle, someone else's design is both an attempt and a hint.
+        if cx.runner.record_attempt(&self.task.name(&picks)) {
+            cx.runner.record_hint();
+        }
+        self.picks = picks.into_iter().map(Some).collect();
+        (self.phase, self.showing) = (DesignPhase::Watching, Some(showing));
+        true
+    }
+
+    /// Loads the whole attack on a near miss or on a survivor.
+    fn demonstrate(&mut self, run: RunId, cx: &mut Context) -> Result {
+        let RunId::Attack { survives } = run else { return Ok(()) };
+        let design = if survives { self.task.survivors().next() } else { self.task.near_miss() };
+        let Some(design) = design else { return Ok(()) };
+        self.picks = design.iter().copied().map(Some).collect();
+        self.showing = self.stored_showing(cx);
+        self.showing.iter().for_each(|showing| showing.load_whole(cx));
+        Ok(())
+    }
+
+    fn update(&mut self, input: Input, cx: &mut Context, _: &Timeline) -> Result {
+        match input {
+            Input::Design(input) => self.handle(input, cx)?,
+            Input::Attempt(AttemptInput::Hint) => self.hint(cx),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn on_finish(&mut self, _: bool, cx: &mut Context, timeline: &Timeline) -> Result {
+        if let Some(RunId::Attack { .. }) = cx.run_id() {
+            self.finish_turn(cx, timeline);
+        }
+        Ok(())
+    }
+
+    /// Adds the gremlin to the frame at the cursor, and words its banner.
+    fn annotate(&self, staging: &mut Staging, cx: &Context, timeline: &Timeline) {
+        match (cx.run_id(), &self.showing) {
+            (Some(RunId::Attack { .. }), Some(showing)) if showing.is_on_stage(timeline) => {
+                showing.annotate(&mut staging.overlay, &self.task, timeline)
+            }
+            (Some(RunId::Preview), _) => introduce_gremlin(&mut staging.overlay, &self.task),
+            _ => {}
+        }
     }
 }
 

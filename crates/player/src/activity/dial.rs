@@ -1,16 +1,19 @@
 //! A slider or a choice. The learner picks a value and watches its run, until one meets the goal.
 
-use faultline_course::{Dial, LabeledValue, ScriptedRun};
+use faultline_course::moves::OpenMove;
+use faultline_course::{Dial, Inline, LabeledValue, ScriptedRun};
 use faultline_i18n::tr;
 use faultline_model::Offset;
 use faultline_scene::{Gesture, Handle, Tone};
 use faultline_sim::{AnyWorld, Timeline};
 
+use super::Machine;
 use crate::context::Context;
+use crate::gestures::Offer;
 use crate::playback::Ending;
 use crate::prepare::{PreparedRun, prepare_dial, prepare_scene};
 use crate::runner::Phase;
-use crate::{Command, DialInput, Feedback, Playback, PrimaryAction, Result, RunId, question, staging};
+use crate::{Command, DialInput, Feedback, Input, Playback, PrimaryAction, Result, RunId, question, staging};
 
 /// The values of a dial that the learner has tried. Values are given by index.
 #[derive(Clone)]
@@ -27,7 +30,7 @@ pub struct DialState {
 }
 
 impl DialState {
-    pub(super) fn new(dial: &Dial) -> DialState {
+    pub(crate) fn new(dial: &Dial) -> DialState {
         DialState {
             dial: dial.clone(),
             value: (!dial.buttons).then_some(0),
@@ -106,7 +109,7 @@ impl DialState {
     }
 
     /// Returns the dial's handle on the stage, if that's a clock.
-    pub(super) fn clock(&self, cx: &Context, timeline: &Timeline) -> Option<Handle> {
+    fn clock(&self, cx: &Context, timeline: &Timeline) -> Option<Handle> {
         let RunId::Dial(value) = cx.run_id()? else { return None };
         clock_handle(&self.dial, timeline.world(), value)
     }
@@ -121,54 +124,7 @@ impl DialState {
         }
     }
 
-    pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
-        let (phase, step) = (cx.runner.phase(), cx.step());
-        let has_nothing_to_watch = phase >= Phase::Adjust && !step.has_script();
-        if !self.dial.buttons && (has_nothing_to_watch || phase == Phase::Adjust) {
-            return self.load(0, cx);
-        }
-        if !has_nothing_to_watch {
-            return cx.load_main();
-        }
-        // If the options replace the step's setup, that setup is there to show the problem.
-        let shows_problem =
-            !self.dial.scene.setup.is_empty() && step.stage.as_ref().is_some_and(|it| !it.before.is_empty());
-        let first = self.dial.demonstration_order().first().and_then(|&value| self.dial.scene_at(value));
-        let setup =
-            ScriptedRun { script: String::new(), ..first.filter(|_| !shows_problem).unwrap_or_default() };
-        cx.load(RunId::Preview, prepare_scene(&cx.lesson, cx.step_index(), &setup)?);
-        Ok(())
-    }
-
-    pub(super) fn update(&mut self, input: DialInput, cx: &mut Context) -> Result {
-        let value = match input {
-            DialInput::Choose(value) => value,
-            DialInput::ChooseNone => {
-                cx.runner.finish(Phase::Adjust);
-                question::conclude(cx);
-                if self.results.iter().any(Option::is_some) {
-                    return Ok(());
-                }
-                // The learner has yet to see a value fail.
-                self.results.len().saturating_sub(1)
-            }
-            DialInput::AttackRepair => return Ok(()),
-        };
-        self.load(value, cx)?;
-        cx.commands.push(Command::Play);
-        Ok(())
-    }
-
-    /// Shows the outcome for a stop of the clock at once.
-    pub(super) fn turn_clock(&mut self, value: usize, cx: &mut Context) -> Result {
-        if self.value != Some(value) {
-            self.load(value, cx)?;
-            cx.commands.extend(cx.run.as_ref().map(|run| Command::Step(run.event_count())));
-        }
-        Ok(())
-    }
-
-    pub(crate) fn load(&mut self, value: usize, cx: &mut Context) -> Result {
+    fn load(&mut self, value: usize, cx: &mut Context) -> Result {
         if let Some((run, meets_goal)) = prepare_dial(&cx.lesson, cx.step_index(), value).transpose()? {
             self.select(value, run, meets_goal, cx);
         }
@@ -213,7 +169,7 @@ impl DialState {
     }
 
     /// Gives the verdict on a value whose run has ended. A slider that has been solved is only explored.
-    pub(super) fn judge(&mut self, value: usize, cx: &mut Context, timeline: &Timeline) {
+    fn judge(&mut self, value: usize, cx: &mut Context, timeline: &Timeline) {
         if !self.dial.buttons && cx.runner.phase() != Phase::Adjust {
             return;
         }
@@ -225,6 +181,84 @@ impl DialState {
         if let Some(feedback) = self.feedback(value, cx.runner.phase()) {
             cx.show(Feedback::Verdict(feedback.to_owned()));
         }
+    }
+}
+
+impl Machine for DialState {
+    fn enter(&mut self, cx: &mut Context) -> Result {
+        let (phase, step) = (cx.runner.phase(), cx.step());
+        let has_nothing_to_watch = phase >= Phase::Adjust && !step.has_script();
+        if !self.dial.buttons && (has_nothing_to_watch || phase == Phase::Adjust) {
+            return self.load(0, cx);
+        }
+        if !has_nothing_to_watch {
+            return cx.load_main();
+        }
+        // If the options replace the step's setup, that setup is there to show the problem.
+        let shows_problem =
+            !self.dial.scene.setup.is_empty() && step.stage.as_ref().is_some_and(|it| !it.before.is_empty());
+        let first = self.dial.demonstration_order().first().and_then(|&value| self.dial.scene_at(value));
+        let setup =
+            ScriptedRun { script: String::new(), ..first.filter(|_| !shows_problem).unwrap_or_default() };
+        cx.load(RunId::Preview, prepare_scene(&cx.lesson, cx.step_index(), &setup)?);
+        Ok(())
+    }
+
+    fn demonstrate(&mut self, run: RunId, cx: &mut Context) -> Result {
+        if let RunId::Dial(value) = run { self.load(value, cx) } else { Ok(()) }
+    }
+
+    fn update(&mut self, input: Input, cx: &mut Context, _: &Timeline) -> Result {
+        let Input::Dial(input) = input else { return Ok(()) };
+        let value = match input {
+            DialInput::Choose(value) => value,
+            DialInput::ChooseNone => {
+                cx.runner.finish(Phase::Adjust);
+                question::conclude(cx);
+                if self.results.iter().any(Option::is_some) {
+                    return Ok(());
+                }
+                // The learner has yet to see a value fail.
+                self.results.len().saturating_sub(1)
+            }
+            DialInput::AttackRepair => return Ok(()),
+        };
+        self.load(value, cx)?;
+        cx.commands.push(Command::Play);
+        Ok(())
+    }
+
+    /// Shows the outcome for a stop of the clock at once.
+    fn make_move(&mut self, chosen: OpenMove, cx: &mut Context, _: &Timeline) -> Result {
+        if self.value != Some(chosen.stop) {
+            self.load(chosen.stop, cx)?;
+            cx.commands.extend(cx.run.as_ref().map(|run| Command::Step(run.event_count())));
+        }
+        Ok(())
+    }
+
+    fn on_finish(&mut self, is_first: bool, cx: &mut Context, timeline: &Timeline) -> Result {
+        if is_first && let Some(RunId::Dial(value)) = cx.run_id() {
+            self.judge(value, cx, timeline);
+        }
+        Ok(())
+    }
+
+    fn offer_at(&self, cx: &Context, timeline: &Timeline) -> Offer<'_> {
+        Offer { clock: self.clock(cx, timeline).map(|it| it.gesture), ..Offer::default() }
+    }
+
+    fn handles(&self, cx: &Context, timeline: &Timeline) -> Vec<Handle> {
+        Vec::from_iter(self.clock(cx, timeline))
+    }
+
+    fn dial_feedback(&self, value: usize, cx: &Context) -> Option<(Vec<Inline>, bool)> {
+        let text = self.feedback(value, cx.runner.phase())?;
+        Some((vec![Inline::Text(text.to_owned())], self.is_exploring(value)))
+    }
+
+    fn dial(&self) -> Option<&DialState> {
+        Some(self)
     }
 }
 

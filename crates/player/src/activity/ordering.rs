@@ -3,10 +3,12 @@
 use faultline_check::history::History;
 use faultline_check::linear::{Consistency, OrderChecker, OrderVerdict};
 use faultline_check::manual_order::default_points;
+use faultline_sim::Timeline;
 
+use super::Machine;
 use crate::context::Context;
 use crate::runner::Phase;
-use crate::{RunId, question};
+use crate::{Input, Result, RunId, question};
 
 /// The memory for finding a valid order. An exercise has only a handful of operations.
 const MEMORY_LIMIT: usize = 16 << 20;
@@ -30,9 +32,14 @@ impl OrderingState {
     }
 }
 
-pub(super) fn complete(cx: &mut Context) {
-    cx.runner.finish(Phase::Adjust);
-    question::conclude(cx);
+impl Machine for OrderingState {
+    fn update(&mut self, input: Input, cx: &mut Context, _: &Timeline) -> Result {
+        if let Input::Ordered = input {
+            cx.runner.finish(Phase::Adjust);
+            question::conclude(cx);
+        }
+        Ok(())
+    }
 }
 
 /// Returns a linearization point for each operation, as a fractional event number, or `None` if `history` isn't

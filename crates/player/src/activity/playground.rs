@@ -8,17 +8,18 @@ use faultline_course::runs::run_script;
 use faultline_course::{Control, Playground, Settings};
 use faultline_i18n::tr;
 use faultline_model::NodeId;
-use faultline_scene::Gesture;
+use faultline_scene::{Gesture, Handle, Staging};
 use faultline_sim::{AnyWorld, Scenario, Timeline};
 
 pub use self::dares::Dares;
+use super::Machine;
 use crate::context::Context;
 use crate::gestures::{Offer, message_of};
 use crate::moves::move_keys;
 use crate::playback::{Animation, jump_to};
-use crate::prepare::prepare_setup;
+use crate::prepare::run_setup;
 use crate::runner::Phase;
-use crate::staging::bare_scene;
+use crate::staging::{bare_scene, report_outage};
 use crate::{AttemptInput, Command, Feedback, Input, PlaygroundInput, Result, RunId, WatchReport};
 
 /// The number of events that a playground can always rewind: a few minutes of the busiest one.
@@ -49,7 +50,7 @@ pub struct PlaygroundState {
 }
 
 impl PlaygroundState {
-    pub(super) fn new(playground: &Playground) -> PlaygroundState {
+    pub(crate) fn new(playground: &Playground) -> PlaygroundState {
         PlaygroundState {
             playground: playground.clone(),
             changes: vec![],
@@ -89,20 +90,40 @@ impl PlaygroundState {
         Some(change.map_or(self.controls().get(control)?.start, |it| it.value))
     }
 
-    pub(super) fn offer(&self, cx: &Context, timeline: &Timeline) -> Offer<'_> {
-        let (rules, world) = (&self.playground.rules, timeline.world());
-        let moves = match self.is_turn_based(cx) {
-            true => paused::moves(rules, &cx.lesson.labels_at(cx.step_index()), world),
-            false => rules.legal_moves(world, &Spent::default()),
-        };
-        Offer { rules: Some(rules), moves, ..Offer::default() }
+    fn set(&mut self, control: usize, value: usize, cx: &mut Context, timeline: &Timeline) {
+        let Some(script) = self.controls().get(control).and_then(|it| it.script(value)) else { return };
+        // A script such as `heal` fails if it has nothing to change.
+        if self.control_value(control, timeline) != Some(value) {
+            if let Some(id) = crashed_recipient(&script, timeline.world()) {
+                let scene = bare_scene(&cx.lesson, cx.step_index(), timeline);
+                let node = scene.node(id).map_or(timeline.world().cast().name(id), |it| it.name.as_str());
+                cx.show(Feedback::Remark(None, tr!("{node} is down")));
+                return;
+            }
+            self.changes.retain(|change| change.since <= timeline.cursor());
+            self.changes.push(Change { since: timeline.cursor() + 1, control, value });
+            cx.commands.extend(move_keys(&script).into_iter().map(|line| Command::Perform(line.to_owned())));
+        }
+        // Only a pause that the learner has chosen outlasts the press of a control.
+        if self.is_waiting || self.is_restored || cx.transport.is_playing() {
+            cx.commands.push(Command::Play);
+        }
     }
 
-    pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
+    /// Turns to the next open dare, whose solution a presenter is about to play.
+    pub(crate) fn present_next(&mut self, cx: &Context) {
+        self.is_waiting = false;
+        self.dares = Dares::default();
+        self.dares.restart(cx);
+    }
+}
+
+impl Machine for PlaygroundState {
+    fn enter(&mut self, cx: &mut Context) -> Result {
         if cx.runner.phase() < Phase::Solve {
             return cx.load_main();
         }
-        cx.load(RunId::Attempt, prepare_setup(&cx.lesson, cx.step_index(), &cx.overrides)?);
+        cx.load(RunId::Attempt, run_setup(&cx.lesson, cx.step_index(), &cx.overrides)?);
         self.changes.clear();
         self.dares.restart(cx);
         self.is_waiting = self.playground.waits;
@@ -110,14 +131,14 @@ impl PlaygroundState {
     }
 
     /// Makes `timeline` the learner's attempt. Returns `false` if it isn't a run of this playground, with any seed.
-    pub(crate) fn adopt(&mut self, cx: &mut Context, timeline: &Timeline) -> bool {
+    fn adopt(&mut self, cx: &mut Context, timeline: &Timeline) -> bool {
         let (lesson, step, scenario) = (&cx.lesson, cx.step_index(), timeline.scenario());
         let own_seed = lesson.scenario(&lesson.settings_at(step)).seed;
         if !lesson.is_run_of(step, &Scenario { seed: own_seed, ..scenario.clone() }) {
             return false;
         }
         let seed = Settings { seed: Some(scenario.seed), ..Settings::default() };
-        let Ok(setup) = prepare_setup(lesson, step, &seed) else { return false };
+        let Ok(setup) = run_setup(lesson, step, &seed) else { return false };
         // The player follows the setup, and catches up at the next event. The driver keeps its own timeline.
         let (playback, setup) = cx.plan(RunId::Attempt, setup);
         cx.run = Some(playback);
@@ -131,7 +152,7 @@ impl PlaygroundState {
         true
     }
 
-    pub(super) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
+    fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
         match input {
             Input::Attempt(AttemptInput::Reset) => {
                 let had_changes = !self.changes.is_empty();
@@ -154,9 +175,7 @@ impl PlaygroundState {
                 cx.commands.extend((self.is_waiting && !is_untouched).then_some(Command::Play));
             }
             Input::Attempt(AttemptInput::Undo) => undo(cx, timeline),
-            Input::Playground(PlaygroundInput::Set { control, value })
-                if cx.run_id() == Some(RunId::Attempt) =>
-            {
+            Input::Playground(PlaygroundInput::Set { control, value }) if cx.shows_attempt() => {
                 self.set(control, value, cx, timeline);
             }
             Input::Playground(PlaygroundInput::HintFor(dare)) => {
@@ -172,7 +191,7 @@ impl PlaygroundState {
         Ok(())
     }
 
-    pub(super) fn make_move(&self, chosen: OpenMove, cx: &mut Context, timeline: &Timeline) {
+    fn make_move(&mut self, chosen: OpenMove, cx: &mut Context, timeline: &Timeline) -> Result {
         let (rules, world) = (&self.playground.rules, timeline.world());
         let actions = match self.is_turn_based(cx) {
             true => paused::actions(rules, &cx.lesson.labels_at(cx.step_index()), world, chosen),
@@ -184,29 +203,10 @@ impl PlaygroundState {
         if chosen.gesture == Gesture::Partition && world.stage_view().links.iter().any(|link| link.cut) {
             cx.show(Feedback::SideEffect(tr!("This partition replaces the previous one")));
         }
+        Ok(())
     }
 
-    fn set(&mut self, control: usize, value: usize, cx: &mut Context, timeline: &Timeline) {
-        let Some(script) = self.controls().get(control).and_then(|it| it.script(value)) else { return };
-        // A script such as `heal` fails if it has nothing to change.
-        if self.control_value(control, timeline) != Some(value) {
-            if let Some(id) = crashed_recipient(&script, timeline.world()) {
-                let scene = bare_scene(&cx.lesson, cx.step_index(), timeline);
-                let node = scene.node(id).map_or(timeline.world().cast().name(id), |it| it.name.as_str());
-                cx.show(Feedback::Remark(None, tr!("{node} is down")));
-                return;
-            }
-            self.changes.retain(|change| change.since <= timeline.cursor());
-            self.changes.push(Change { since: timeline.cursor() + 1, control, value });
-            cx.commands.extend(move_keys(&script).into_iter().map(|line| Command::Perform(line.to_owned())));
-        }
-        // Only a pause that the learner has chosen outlasts the press of a control.
-        if self.is_waiting || self.is_restored || cx.transport.is_playing() {
-            cx.commands.push(Command::Play);
-        }
-    }
-
-    pub(super) fn on_event(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
+    fn on_event(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
         let cursor = timeline.cursor();
         if cursor - timeline.start() >= REWIND_EVENTS + FORGOTTEN_EVENTS {
             cx.commands.push(Command::Forget(cursor - REWIND_EVENTS));
@@ -235,11 +235,27 @@ impl PlaygroundState {
         }
     }
 
-    /// Turns to the next open dare, whose solution a presenter is about to play.
-    pub(crate) fn present_next(&mut self, cx: &Context) {
-        self.is_waiting = false;
-        self.dares = Dares::default();
-        self.dares.restart(cx);
+    fn offer_at(&self, cx: &Context, timeline: &Timeline) -> Offer<'_> {
+        if !cx.shows_attempt() {
+            return Offer::default();
+        }
+        let (rules, world) = (&self.playground.rules, timeline.world());
+        let moves = match self.is_turn_based(cx) {
+            true => paused::moves(rules, &cx.lesson.labels_at(cx.step_index()), world),
+            false => rules.legal_moves(world, &Spent::default()),
+        };
+        Offer { rules: Some(rules), moves, ..Offer::default() }
+    }
+
+    fn handles(&self, cx: &Context, timeline: &Timeline) -> Vec<Handle> {
+        let Offer { rules: Some(rules), moves, .. } = self.offer_at(cx, timeline) else { return vec![] };
+        rules.handles(timeline.world(), &moves)
+    }
+
+    fn annotate(&self, staging: &mut Staging, cx: &Context, timeline: &Timeline) {
+        if let Some(run) = cx.run.as_ref().filter(|_| staging.casting.has_tools) {
+            report_outage(staging, timeline, run.start());
+        }
     }
 }
 

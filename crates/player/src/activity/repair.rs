@@ -6,17 +6,19 @@
 
 use std::sync::Arc;
 
+use faultline_course::moves::OpenMove;
 use faultline_course::{Dial, Inline, RepairOutcome, plain_text};
 use faultline_i18n::tr;
-use faultline_scene::Tone;
+use faultline_scene::{Handle, Tone};
 use faultline_sim::{Action, Timeline};
 
-use super::{DialState, TaskState};
+use super::{DialState, Machine, TaskState};
 use crate::context::Context;
+use crate::gestures::Offer;
 use crate::playback::Ending;
 use crate::prepare::PreparedRun;
 use crate::task::{Inquiry, Replay, prepare_attack, prepare_job, prepare_other_attack, replay_attack};
-use crate::{Command, DialInput, Feedback, Input, Question, Result, RunId, staging};
+use crate::{Command, DialInput, Feedback, Input, Question, Result, RunId, WatchReport, staging};
 
 /// The screen time for taking in the start of a counterexample.
 const LEAD_IN_MS: f64 = 1_800.0;
@@ -33,11 +35,11 @@ pub struct RepairState {
     /// The position at which the learner's moves end in the replay on the stage.
     attack_end: u32,
     /// The learner's attempt to break the selected repair by hand.
-    pub(super) attack: Option<TaskState>,
+    attack: Option<TaskState>,
 }
 
 impl RepairState {
-    pub(super) fn new(dial: &Dial) -> RepairState {
+    pub(crate) fn new(dial: &Dial) -> RepairState {
         RepairState {
             choice: DialState::new(dial),
             outcomes: vec![None; dial.values.len()],
@@ -92,44 +94,8 @@ impl RepairState {
         (run == RunId::Flaw(option)).then(|| tr!("That stops your attack, but is it enough? {next}"))
     }
 
-    /// Puts the end of the learner's attack on the stage, as the problem to repair.
-    pub(crate) fn enter(&mut self, cx: &mut Context) -> Result {
-        let (run, _) = prepare_attack(&cx.lesson, cx.step_index(), winning_moves(cx))?;
-        let (mut playback, mut timeline) =
-            cx.plan(RunId::Preview, PreparedRun { outcome: None, notes: vec![], ..run });
-        timeline.seek(timeline.len());
-        playback.watcher.observe(&timeline);
-        cx.put_on_stage(playback, timeline.copy_until(timeline.len()));
-        self.harm = staging::banner_label(cx, &timeline);
-        Ok(())
-    }
-
-    /// Asks the search for another attack on the repair on the stage, if it has stopped the learner's.
-    pub(super) fn inquiry(&self, cx: &Context) -> Option<Inquiry> {
-        let RunId::Dial(option) = cx.run_id()? else { return None };
-        let is_open = *self.outcomes.get(option)? == Some(RepairOutcome::Unproven);
-        is_open.then_some(Inquiry { step: cx.step_index(), repair: Some(option), moves: vec![] })
-    }
-
-    pub(crate) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
-        match input {
-            Input::Dial(DialInput::Choose(option)) => {
-                self.load(option, cx)?;
-                cx.commands.push(Command::Play);
-            }
-            Input::Dial(DialInput::AttackRepair) => self.begin_attack(cx)?,
-            Input::Advise(inquiry, advice) if self.inquiry(cx).as_ref() == Some(&inquiry) => {
-                if let Some(option) = inquiry.repair {
-                    self.outcomes[option] = Some(advice.repair_outcome());
-                }
-            }
-            input => return self.attack.as_mut().map_or(Ok(()), |attack| attack.update(input, cx, timeline)),
-        }
-        Ok(())
-    }
-
     /// Loads the learner's attack on the system with a repair.
-    pub(crate) fn load(&mut self, option: usize, cx: &mut Context) -> Result {
+    fn load(&mut self, option: usize, cx: &mut Context) -> Result {
         self.attack = None;
         cx.stage_lesson(cx.runner.lesson().clone());
         let Replay { run, succeeds, attack_end } =
@@ -174,7 +140,7 @@ impl RepairState {
     }
 
     /// Explains the event at the cursor of a replay, if it's a recovery that wasn't among the learner's moves.
-    pub(super) fn on_event(&self, cx: &mut Context, timeline: &Timeline) {
+    fn explain_recovery(&self, cx: &mut Context, timeline: &Timeline) {
         let action = timeline.action_at(timeline.cursor());
         if timeline.cursor() > self.attack_end
             && matches!(
@@ -187,7 +153,7 @@ impl RepairState {
     }
 
     /// Gives the verdict on a repair whose run has ended, or goes on to its counterexample.
-    pub(crate) fn judge(&mut self, option: usize, cx: &mut Context) -> Result {
+    fn judge(&mut self, option: usize, cx: &mut Context) -> Result {
         if cx.run.as_ref().is_some_and(|run| run.ending == Ending::Continued)
             && let Some((_, run)) = self.counterexample(option, cx)?
         {
@@ -214,6 +180,88 @@ impl RepairState {
         cx.stage_lesson(Arc::new(lesson));
         self.attack = cx.step().task.as_ref().map(|rules| TaskState::new(rules, None));
         self.attack.as_mut().map_or(Ok(()), |attack| attack.begin(cx))
+    }
+}
+
+impl Machine for RepairState {
+    /// Puts the end of the learner's attack on the stage, as the problem to repair.
+    fn enter(&mut self, cx: &mut Context) -> Result {
+        let (run, _) = prepare_attack(&cx.lesson, cx.step_index(), winning_moves(cx))?;
+        let (mut playback, mut timeline) =
+            cx.plan(RunId::Preview, PreparedRun { outcome: None, notes: vec![], ..run });
+        timeline.seek(timeline.len());
+        playback.watcher.observe(&timeline);
+        cx.put_on_stage(playback, timeline.copy_until(timeline.len()));
+        self.harm = staging::banner_label(cx, &timeline);
+        Ok(())
+    }
+
+    fn demonstrate(&mut self, run: RunId, cx: &mut Context) -> Result {
+        if let RunId::Dial(option) = run { self.load(option, cx) } else { Ok(()) }
+    }
+
+    fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
+        match input {
+            Input::Dial(DialInput::Choose(option)) => {
+                self.load(option, cx)?;
+                cx.commands.push(Command::Play);
+            }
+            Input::Dial(DialInput::AttackRepair) => self.begin_attack(cx)?,
+            Input::Advise(inquiry, advice) if self.open_inquiry(cx).as_ref() == Some(&inquiry) => {
+                if let Some(option) = inquiry.repair {
+                    self.outcomes[option] = Some(advice.repair_outcome());
+                }
+            }
+            input => return self.attack.as_mut().map_or(Ok(()), |attack| attack.update(input, cx, timeline)),
+        }
+        Ok(())
+    }
+
+    fn make_move(&mut self, chosen: OpenMove, cx: &mut Context, timeline: &Timeline) -> Result {
+        self.attack.as_mut().map_or(Ok(()), |attack| attack.make_move(chosen, cx, timeline))
+    }
+
+    fn on_event(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
+        if let Some(attack) = &mut self.attack {
+            attack.on_event(report, cx, timeline);
+        } else if let Some(RunId::Dial(_)) = cx.run_id() {
+            self.explain_recovery(cx, timeline);
+        }
+    }
+
+    fn on_finish(&mut self, is_first: bool, cx: &mut Context, timeline: &Timeline) -> Result {
+        match cx.run_id() {
+            Some(RunId::Dial(option) | RunId::Flaw(option)) if is_first => self.judge(option, cx),
+            _ => self.attack.as_mut().map_or(Ok(()), |attack| attack.on_finish(is_first, cx, timeline)),
+        }
+    }
+
+    fn offer_at(&self, cx: &Context, timeline: &Timeline) -> Offer<'_> {
+        self.task().map(|attack| attack.offer_at(cx, timeline)).unwrap_or_default()
+    }
+
+    fn handles(&self, cx: &Context, timeline: &Timeline) -> Vec<Handle> {
+        self.task().map(|attack| attack.handles(cx, timeline)).unwrap_or_default()
+    }
+
+    /// Asks the search for another attack on the repair on the stage, if it has stopped the learner's.
+    fn open_inquiry(&self, cx: &Context) -> Option<Inquiry> {
+        let RunId::Dial(option) = cx.run_id()? else { return None };
+        let is_open = *self.outcomes.get(option)? == Some(RepairOutcome::Unproven);
+        is_open.then_some(Inquiry { step: cx.step_index(), repair: Some(option), moves: vec![] })
+    }
+
+    fn dial_feedback(&self, option: usize, cx: &Context) -> Option<(Vec<Inline>, bool)> {
+        // The report has its own verdict.
+        Some((self.report(option, cx.run_id()?)?, true))
+    }
+
+    fn dial(&self) -> Option<&DialState> {
+        Some(&self.choice)
+    }
+
+    fn task(&self) -> Option<&TaskState> {
+        self.attack.as_ref()
     }
 }
 

@@ -15,8 +15,8 @@ use faultline_i18n::tr;
 use faultline_scene::{Gesture, Handle};
 use faultline_sim::{EventKind, Timeline};
 
-use super::Hints;
 use super::dead_end::{DeadEnd, describe_dead_end, missing_condition};
+use super::{Hints, Machine};
 use crate::context::Context;
 use crate::gestures::Offer;
 use crate::moves::{Move, add_labels, available, play_opening, winning_frame};
@@ -139,22 +139,6 @@ impl TaskState {
         Offer { rules: Some(&self.rules), moves, spent, ..Offer::default() }
     }
 
-    /// Returns the handles of the moves in [`TaskState::offer`].
-    pub(super) fn handles(&self, timeline: &Timeline) -> Vec<Handle> {
-        let mut handles = match &self.turn {
-            Turn::Playing { handles, .. } => handles.clone(),
-            _ => self.rules.handles(timeline.world(), &self.offer().moves),
-        };
-        let hinted = self.hinted_move().map(|it| it.open.gesture);
-        for handle in &mut handles {
-            let gesture = handle.gesture;
-            let is_safe = |it: &Move| it.open.gesture == gesture && !self.hints.may_lose(&it.key);
-            handle.is_hinted = hinted == Some(gesture);
-            handle.allows_tip = !self.is_over() && self.next_moves().iter().any(is_safe);
-        }
-        handles
-    }
-
     /// Returns `true` while a move plays out.
     pub fn is_playing(&self) -> bool {
         matches!(self.turn, Turn::Playing { .. })
@@ -238,7 +222,7 @@ impl TaskState {
 
 /// Transitions.
 impl TaskState {
-    pub(super) fn new(rules: &Rules, step: Option<usize>) -> TaskState {
+    pub(crate) fn new(rules: &Rules, step: Option<usize>) -> TaskState {
         TaskState {
             rules: rules.clone(),
             step,
@@ -254,57 +238,6 @@ impl TaskState {
             hints: Hints::default(),
             dead_end: None,
         }
-    }
-
-    pub(super) fn enter(&mut self, cx: &mut Context) -> Result {
-        match cx.runner.phase() {
-            Phase::Solve | Phase::Done if !cx.step().has_script() => self.begin(cx),
-            Phase::Solve if !cx.step().has_prediction() => self.begin(cx),
-            _ => cx.load_main(),
-        }
-    }
-
-    pub(super) fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
-        match input {
-            Input::Attempt(AttemptInput::Reset) => self.begin(cx)?,
-            Input::Attempt(AttemptInput::Hint) => {
-                self.hints.reveal(cx);
-                self.reveal_dead_end(cx, timeline);
-                if let Some(next) = self.hinted_move() {
-                    cx.show(Feedback::Announcement(next.label.clone()));
-                }
-            }
-            Input::Attempt(AttemptInput::Replay(moves)) => {
-                cx.runner.record_hint();
-                cx.load_demonstration(&moves)?;
-                cx.commands.push(Command::Play);
-            }
-            // The other inputs are about the attempt, so it has to be on the stage.
-            _ if cx.run_id() != Some(RunId::Attempt) => {}
-            Input::Attempt(AttemptInput::Move(key)) => {
-                self.play_on();
-                let Some(chosen) = Move::find(self.moves(), &key) else { return Ok(()) };
-                self.queued = Some(chosen.open);
-                cx.commands.extend((!is_at_decision(cx, timeline)).then_some(Command::Play));
-                self.make_queued_move(cx, timeline)?;
-            }
-            Input::Attempt(AttemptInput::Undo) if self.queued.is_some() => self.queued = None,
-            Input::Attempt(AttemptInput::Undo) => self.undo(cx, timeline),
-            Input::Attempt(AttemptInput::Backtrack) => {
-                let Some(dead_end) = &self.dead_end else { return Ok(()) };
-                self.queued = None;
-                self.made.truncate(dead_end.fatal_move + 1);
-                self.undo(cx, timeline);
-            }
-            Input::Attempt(AttemptInput::PlayOn) => self.play_on(),
-            Input::Advise(inquiry, advice) => {
-                self.hints.accept(inquiry, advice);
-                self.reveal_dead_end(cx, timeline);
-            }
-            Input::Tick(_) | Input::Seek => self.make_queued_move(cx, timeline)?,
-            _ => {}
-        }
-        Ok(())
     }
 
     /// Starts a new attempt.
@@ -340,26 +273,6 @@ impl TaskState {
         if let Turn::Won(moves) = &self.turn {
             self.turn = Turn::Deciding(moves.clone());
         }
-    }
-
-    /// Makes a move, cutting the previous one short. An animation never makes the learner wait.
-    pub(super) fn make_move_now(
-        &mut self,
-        chosen: OpenMove,
-        cx: &mut Context,
-        timeline: &Timeline,
-    ) -> Result {
-        self.play_on();
-        self.queued = Some(chosen);
-        let is_delivery =
-            |number| timeline.event(number).is_some_and(|event| event.kind == EventKind::Delivered);
-        self.has_skipped = (self.rules.waits.is_empty() || self.rules.flow.0 > 0)
-            && (timeline.cursor() + 1..=timeline.len()).any(is_delivery);
-        if !is_at_decision(cx, timeline) && !cx.skip_to_end(timeline) {
-            cx.finish_run(timeline);
-            self.judge(cx, timeline);
-        }
-        self.make_queued_move(cx, timeline)
     }
 
     /// Once the previous move has played out, makes the queued one if it's still possible.
@@ -431,35 +344,8 @@ impl TaskState {
         cx.show(Feedback::Announcement(tr!("Undone.").to_owned()));
     }
 
-    pub(super) fn on_event(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
-        let (cursor, counts_goals) = (timeline.cursor(), cx.counts_goals());
-        let Some(run) = &mut cx.run else { return };
-        if run.id == RunId::Attempt && cursor == timeline.len() && run.end != Some(cursor) {
-            // The workbench has changed the run, so its moves no longer describe it.
-            self.made.retain(|(_, before)| *before < cursor);
-            self.is_unmodified = false;
-            self.hints.move_to(None);
-            self.turn = Turn::Deciding(self.moves().to_vec());
-            run.play_until(cursor);
-        }
-        match run.id {
-            RunId::Attempt if counts_goals && !self.is_won() => {
-                self.earned.extend(report.goals.iter().cloned())
-            }
-            // A move plays out first, but a demonstration ends at once.
-            RunId::Demonstration => {
-                let is_new = |(goal, _): &(String, GoalCost)| cx.runner.goal_cost(goal).is_none();
-                if !report.mistakes.is_empty() || report.goals.iter().any(is_new) {
-                    run.play_until(cursor);
-                }
-            }
-            _ => return,
-        }
-        run.unjudged.append(report);
-    }
-
     /// Gives the verdict on the move that has just played out.
-    pub(super) fn judge(&mut self, cx: &mut Context, timeline: &Timeline) {
+    fn judge(&mut self, cx: &mut Context, timeline: &Timeline) {
         let Some(run) = &mut cx.run else { return };
         let WatchReport { goals, mistakes, .. } = std::mem::take(&mut run.unjudged);
         for (goal, cost) in &goals {
@@ -524,6 +410,136 @@ impl TaskState {
         }
         cx.show(Feedback::Verdict(plain_text(&feedback)));
         self.turn = Turn::Lost(feedback);
+    }
+}
+
+impl Machine for TaskState {
+    fn enter(&mut self, cx: &mut Context) -> Result {
+        match cx.runner.phase() {
+            Phase::Solve | Phase::Done if !cx.step().has_script() => self.begin(cx),
+            Phase::Solve if !cx.step().has_prediction() => self.begin(cx),
+            _ => cx.load_main(),
+        }
+    }
+
+    fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
+        match input {
+            Input::Attempt(AttemptInput::Reset) => self.begin(cx)?,
+            Input::Attempt(AttemptInput::Hint) => {
+                self.hints.reveal(cx);
+                self.reveal_dead_end(cx, timeline);
+                if let Some(next) = self.hinted_move() {
+                    cx.show(Feedback::Announcement(next.label.clone()));
+                }
+            }
+            Input::Attempt(AttemptInput::Replay(moves)) => {
+                cx.runner.record_hint();
+                cx.load_demonstration(&moves)?;
+                cx.commands.push(Command::Play);
+            }
+            // The other inputs are about the attempt, so it has to be on the stage.
+            _ if !cx.shows_attempt() => {}
+            Input::Attempt(AttemptInput::Move(key)) => {
+                self.play_on();
+                let Some(chosen) = Move::find(self.moves(), &key) else { return Ok(()) };
+                self.queued = Some(chosen.open);
+                cx.commands.extend((!is_at_decision(cx, timeline)).then_some(Command::Play));
+                self.make_queued_move(cx, timeline)?;
+            }
+            Input::Attempt(AttemptInput::Undo) if self.queued.is_some() => self.queued = None,
+            Input::Attempt(AttemptInput::Undo) => self.undo(cx, timeline),
+            Input::Attempt(AttemptInput::Backtrack) => {
+                let Some(dead_end) = &self.dead_end else { return Ok(()) };
+                self.queued = None;
+                self.made.truncate(dead_end.fatal_move + 1);
+                self.undo(cx, timeline);
+            }
+            Input::Attempt(AttemptInput::PlayOn) => self.play_on(),
+            Input::Advise(inquiry, advice) => {
+                self.hints.accept(inquiry, advice);
+                self.reveal_dead_end(cx, timeline);
+            }
+            Input::Tick(_) | Input::Seek => self.make_queued_move(cx, timeline)?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Makes a move, cutting the previous one short. An animation never makes the learner wait.
+    fn make_move(&mut self, chosen: OpenMove, cx: &mut Context, timeline: &Timeline) -> Result {
+        self.play_on();
+        self.queued = Some(chosen);
+        let is_delivery =
+            |number| timeline.event(number).is_some_and(|event| event.kind == EventKind::Delivered);
+        self.has_skipped = (self.rules.waits.is_empty() || self.rules.flow.0 > 0)
+            && (timeline.cursor() + 1..=timeline.len()).any(is_delivery);
+        if !is_at_decision(cx, timeline) && !cx.skip_to_end(timeline) {
+            cx.finish_run(timeline);
+            self.judge(cx, timeline);
+        }
+        self.make_queued_move(cx, timeline)
+    }
+
+    fn on_event(&mut self, report: WatchReport, cx: &mut Context, timeline: &Timeline) {
+        let (cursor, counts_goals) = (timeline.cursor(), cx.counts_goals());
+        let Some(run) = &mut cx.run else { return };
+        if run.id == RunId::Attempt && cursor == timeline.len() && run.end != Some(cursor) {
+            // The workbench has changed the run, so its moves no longer describe it.
+            self.made.retain(|(_, before)| *before < cursor);
+            self.is_unmodified = false;
+            self.hints.move_to(None);
+            self.turn = Turn::Deciding(self.moves().to_vec());
+            run.play_until(cursor);
+        }
+        match run.id {
+            RunId::Attempt if counts_goals && !self.is_won() => {
+                self.earned.extend(report.goals.iter().cloned())
+            }
+            // A move plays out first, but a demonstration ends at once.
+            RunId::Demonstration => {
+                let is_new = |(goal, _): &(String, GoalCost)| cx.runner.goal_cost(goal).is_none();
+                if !report.mistakes.is_empty() || report.goals.iter().any(is_new) {
+                    run.play_until(cursor);
+                }
+            }
+            _ => return,
+        }
+        run.unjudged.append(report);
+    }
+
+    fn on_finish(&mut self, _: bool, cx: &mut Context, timeline: &Timeline) -> Result {
+        if cx.shows_attempt() {
+            self.judge(cx, timeline);
+        }
+        Ok(())
+    }
+
+    fn offer_at(&self, cx: &Context, _: &Timeline) -> Offer<'_> {
+        if cx.shows_attempt() { self.offer() } else { Offer::default() }
+    }
+
+    fn handles(&self, cx: &Context, timeline: &Timeline) -> Vec<Handle> {
+        let mut handles = match &self.turn {
+            _ if !cx.shows_attempt() => vec![],
+            Turn::Playing { handles, .. } => handles.clone(),
+            _ => self.rules.handles(timeline.world(), &self.offer().moves),
+        };
+        let hinted = self.hinted_move().map(|it| it.open.gesture);
+        for handle in &mut handles {
+            let gesture = handle.gesture;
+            let is_safe = |it: &Move| it.open.gesture == gesture && !self.hints.may_lose(&it.key);
+            handle.is_hinted = hinted == Some(gesture);
+            handle.allows_tip = !self.is_over() && self.next_moves().iter().any(is_safe);
+        }
+        handles
+    }
+
+    fn open_inquiry(&self, cx: &Context) -> Option<Inquiry> {
+        self.hints.inquiry().filter(|_| cx.shows_attempt()).cloned()
+    }
+
+    fn task(&self) -> Option<&TaskState> {
+        Some(self)
     }
 }
 

@@ -26,11 +26,9 @@ fn main() {
 }
 
 fn run_jobs() -> Result<()> {
-    for protocol in faultline_catalog::protocols() {
-        block_on(faultline_catalog::fetch(protocol.slug))?;
+    for chunk in faultline_player::all_chunks() {
+        block_on(chunk.fetch())?;
     }
-    block_on(faultline_scene::fetch_all_figures())?;
-    block_on(faultline_player::fetch_replays())?;
     content::mount(&host::Files);
     while let Some(job) = host::next_job() {
         run(&job.lines().collect::<Vec<_>>())?;

@@ -94,22 +94,11 @@ fn lessons_teach_their_required_terms() {
 fn lists_protocols_of_all_runs() {
     assert_eq!(load("leases-and-fencing").protocols(LessonPart::All), ["lease-lock", "raft"]);
     assert_eq!(load("byzantine").protocols(LessonPart::All), ["oral-messages", "pbft"]);
-    assert_eq!(load("byzantine").protocols(LessonPart::FirstStep), ["oral-messages"]);
-    assert_eq!(load("chord").protocols(LessonPart::FirstStep), ["flooding"]);
+    assert_eq!(load("byzantine").protocols(LessonPart::Step(0)), ["oral-messages"]);
+    assert_eq!(load("chord").protocols(LessonPart::Step(0)), ["flooding"]);
     let mut lesson = load("leases-and-fencing");
     lesson.quiz[0].options[0].belief.as_mut().expect("a run").settings.protocol = Some("paxos".to_owned());
     assert!(lesson.protocols(LessonPart::All).contains(&"paxos"));
-}
-
-#[test]
-fn figures_are_downloaded_only_for_steps_that_draw_one() {
-    let draws = |slug| {
-        [LessonPart::FirstStep, LessonPart::Steps].map(|scope| load(slug).figures(scope).next().is_some())
-    };
-    assert_eq!(
-        ["idempotency-keys", "message-loss", "total-order"].map(draws),
-        [[false, false], [false, true], [true, true]]
-    );
 }
 
 #[test]

@@ -3,6 +3,7 @@
 mod answers;
 mod authoring;
 mod checker;
+mod chunks;
 mod compiler;
 mod dares;
 mod designs;
