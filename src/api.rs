@@ -7,6 +7,7 @@ mod calls;
 mod export;
 mod measure;
 mod post;
+mod queue;
 mod records;
 mod search;
 mod subscribe;
@@ -129,14 +130,8 @@ fn fetch_and_install(height: Option<Signal<f64>>) {
             }
         });
     });
-    let owner = Owner::current().unwrap_or_default();
-    leptos::task::spawn_local(async move {
-        prerender::wait_for_first_run().await;
-        // Scripts expect the page to be fully loaded once the API exists.
-        prerender::fetch_extras().await;
-        let take_backlog = move || backlog.try_update_value(Option::take).flatten().unwrap_or_default();
-        owner.with(|| when_fetched(installer, move |install| install(page, take_backlog())));
-    });
+    let take_backlog = move || backlog.try_update_value(Option::take).flatten().unwrap_or_default();
+    when_fetched(installer, move |install| install(page, take_backlog()));
 }
 
 fn install_now(page: Page, Backlog { lesson, messages }: Backlog) {
@@ -157,9 +152,8 @@ fn install_now(page: Page, Backlog { lesson, messages }: Backlog) {
 
 /// Wraps an asynchronous call in a promise.
 fn promise(page: Page, name: &'static str, argument: JsValue) -> Promise {
-    wasm_bindgen_futures::future_to_promise(async move {
-        calls::call_async(page, name, argument).await.map_err(|reason| js_error(&reason))
-    })
+    let call = queue::enqueue(page, name.to_owned(), argument);
+    wasm_bindgen_futures::future_to_promise(async move { call.await.map_err(|reason| js_error(&reason)) })
 }
 
 fn version() -> JsValue {

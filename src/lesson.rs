@@ -11,6 +11,7 @@ mod adviser;
 mod assigned;
 mod card;
 mod chart;
+mod code;
 mod custom_pane;
 mod deck;
 mod design;
@@ -38,9 +39,9 @@ mod step;
 mod worksheet;
 
 pub use assigned::{AssignedPane, ReviewPane};
+pub use code::fetch_code;
 pub use custom_pane::{CustomLessonPane, LessonSource};
-use faultline_catalog as catalog;
-use faultline_course::{Lesson, LessonPart, find_lesson};
+use faultline_course::{Lesson, find_lesson};
 use faultline_player::Navigation;
 use faultline_player::runner::{LessonRunner, Screen};
 pub use incidents::IncidentPane;
@@ -57,7 +58,7 @@ use self::deck::Pager;
 use crate::platform::language;
 use crate::platform::location::collection;
 use crate::platform::progress::ProgressStore;
-use crate::session::{StepDirection, use_startup, use_view_mode};
+use crate::session::{StepDirection, use_view_mode};
 use crate::shell::keys;
 use crate::ui::widgets::{lazy, lazy_from};
 use crate::ui::*;
@@ -100,11 +101,6 @@ fn render_pane(
     text: fn(LessonPlayer) -> View,
 ) -> View {
     let title = title.to_owned();
-    effect(move |_| {
-        if player.with(Option::is_some) {
-            prerender::hand_over();
-        }
-    });
     let pane = move || match player.get() {
         None => waiting(&title).into_view(),
         Some(Err(why)) => missing(&why, attempts).into_view(),
@@ -149,7 +145,6 @@ type Start = fn(ProgressStore, Lesson, Option<Screen>) -> LessonPlayer;
 /// Downloads a lesson and starts it.
 fn load(slug: String, step: Option<Screen>, start: Start) -> LoadingLesson {
     let store = ProgressStore::provide();
-    let startup = use_startup();
     let attempts = RwSignal::new(0u32);
     let owner = Owner::current().unwrap_or_default();
     let player = RwSignal::new(None::<Result<LessonPlayer, String>>);
@@ -158,65 +153,22 @@ fn load(slug: String, step: Option<Screen>, start: Start) -> LoadingLesson {
         let (name, owner) = (slug.clone(), owner.clone());
         player.set(None);
         leptos::task::spawn_local(async move {
-            let fetched = fetch_from(collection().unwrap_or("lesson"), &name).await;
+            let fetched = read::<Lesson>(collection().unwrap_or("lesson"), &name).await;
             let ready = match &fetched {
-                Ok(lesson) => startup.fetch_protocols(lesson.first_protocol()).await,
+                Ok(lesson) => code::fetch_opening(&owner, lesson, step).await,
                 Err(_) => Ok(()),
             };
             let fetched = ready.and(fetched);
             // The player lives as long as the page, not as long as this task.
             let begun = owner.with(|| fetched.map(|lesson| start(store, lesson, step)));
-            let lesson = begun.as_ref().ok().map(|player| player.lesson());
-            player.set(Some(begun));
-            if let Some(lesson) = lesson {
-                prerender::wait_for_first_run().await;
-                // A failed download is retried, and reported, when the learner moves on.
-                let _ = fetch_code(&lesson, LessonPart::Steps).await;
+            player.set(Some(begun.clone()));
+            prerender::hand_over();
+            if let Ok(player) = begun {
+                code::fetch_rest(&owner, player).await;
             }
         });
     });
     LoadingLesson { player, attempts }
-}
-
-/// Downloads a lesson and its steps' protocols. While downloads are deferred, only the first step's are needed.
-pub async fn fetch(slug: &str) -> Result<Lesson, String> {
-    fetch_from("lesson", slug).await
-}
-
-async fn fetch_from(directory: &str, slug: &str) -> Result<Lesson, String> {
-    let lesson: Lesson = read(directory, slug).await?;
-    fetch_code(
-        &lesson,
-        if prerender::is_deferring_downloads() { LessonPart::FirstStep } else { LessonPart::Steps },
-    )
-    .await?;
-    if lesson.starts_with_figures() {
-        // A failure is reported in place of the figure.
-        let _ = step::show_chart::fetch().await;
-        prerender::resume_downloads();
-    }
-    Ok(lesson)
-}
-
-/// Downloads the protocols, figures and other code that a part of a lesson uses.
-pub async fn fetch_code(lesson: &Lesson, scope: LessonPart) -> Result<(), String> {
-    if lesson.has_screens(scope) {
-        faultline_scene::fetch_screens().await.map_err(|error| error.to_string())?;
-    }
-    let step_count = if scope == LessonPart::FirstStep { 1 } else { lesson.steps.len() };
-    if lesson.steps.iter().take(step_count).any(|step| step.design.is_some()) {
-        design::load::fetch().await.map_err(|error| error.to_string())?;
-    }
-    if faultline_player::needs_replays(lesson, scope) {
-        faultline_player::fetch_replays().await.map_err(|error| error.to_string())?;
-    }
-    for kind in lesson.figures(scope) {
-        faultline_scene::fetch_figure(kind).await.map_err(|error| error.to_string())?;
-    }
-    for protocol in lesson.protocols(scope) {
-        catalog::fetch(protocol).await.map_err(|error| error.to_string())?;
-    }
-    Ok(())
 }
 
 /// Downloads the lesson or sandbox of the page `<directory>/<slug>/` in the active language, or else in English.

@@ -19,7 +19,7 @@ mod trace;
 
 use std::rc::Rc;
 
-use faultline_chunk::chunk;
+use faultline_chunk::{ChunkFuture, chunk, fetch_all};
 
 use crate::platform::page_url::{PageKind, PageUrl};
 use crate::ui::widgets::{LazyPane, apply_theme, lazy};
@@ -37,11 +37,7 @@ chunk! {
 }
 chunk! {
     embed: fn load_embed(url: PageUrl) -> LazyPane {
-        // Routing it here keeps it out of every lesson's first download.
-        Rc::new(move || match url.clone() {
-            url if url.page.slug() == "design" => lazy(tr!("The page"), move || load_design(url.clone())),
-            url => view! { <embed::Embed url/> },
-        })
+        Rc::new(move || view! { <embed::Embed url=url.clone()/> })
     }
 }
 chunk! {
@@ -87,17 +83,37 @@ pub fn Page(url: PageUrl) -> impl IntoView {
     apply_theme(url.theme);
     PageLayout::provide();
     match url.page.clone() {
-        PageKind::Home => lazy(tr!("The page"), move || load_home(url.clone())),
-        PageKind::Lesson(slug) | PageKind::Puzzle(slug) => view! { <lesson::LessonPage url slug/> },
-        PageKind::Sandbox(_) => lazy(tr!("The page"), move || load_sandbox(url.clone())),
-        PageKind::Embed(_) => lazy(tr!("The page"), move || load_embed(url.clone())),
-        PageKind::CustomLesson => lazy(tr!("The page"), move || load_custom_lesson(url.clone())),
-        PageKind::Author => lazy(tr!("The page"), move || load_author(url.clone())),
-        PageKind::Incident(_) => lazy(tr!("The page"), move || load_incidents(url.clone())),
-        PageKind::Lab(_) => lazy(tr!("The page"), move || load_lab(url.clone())),
-        PageKind::Homework(_) => lazy(tr!("The page"), move || load_homework(url.clone())),
-        PageKind::Design(_) => lazy(tr!("The page"), move || load_design(url.clone())),
-        PageKind::Trace => lazy(tr!("The page"), move || load_trace(url.clone())),
+        PageKind::Home => lazy_page(url, load_home),
+        PageKind::Lesson(slug) | PageKind::Puzzle(slug) => {
+            prerender::defer_downloads();
+            view! { <lesson::LessonPage url slug/> }
+        }
+        PageKind::Sandbox(_) => lazy_page(url, load_sandbox),
+        PageKind::Embed(slug) if slug == "design" => lazy_page(url, load_design),
+        PageKind::Embed(slug) if slug.starts_with(embed::SANDBOX_PREFIX) => lazy_page(url, load_embed),
+        PageKind::Embed(_) => {
+            prerender::defer_downloads();
+            lazy(tr!("The page"), move || load_embed(url.clone()))
+        }
+        PageKind::CustomLesson => lazy_page(url, load_custom_lesson),
+        PageKind::Author => lazy_page(url, load_author),
+        PageKind::Incident(_) => lazy_page(url, load_incidents),
+        PageKind::Lab(_) => lazy_page(url, load_lab),
+        PageKind::Homework(_) => lazy_page(url, load_homework),
+        PageKind::Design(_) => lazy_page(url, load_design),
+        PageKind::Trace => lazy_page(url, load_trace),
         PageKind::Other(name) => view! { <not_found::NotFound name/> },
     }
+}
+
+/// Renders a page that can put anything on its stage, once the player's common code and its own have loaded.
+fn lazy_page(url: PageUrl, load: fn(PageUrl) -> ChunkFuture<LazyPane>) -> View {
+    lazy(tr!("The page"), move || {
+        let url = url.clone();
+        // The document preloads both, so they download in parallel.
+        Box::pin(async move {
+            fetch_all(&faultline_player::common_chunks()).await?;
+            load(url).await
+        })
+    })
 }

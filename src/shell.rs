@@ -20,7 +20,7 @@ use gloo_timers::future::TimeoutFuture;
 use crate::platform::exchange::{Exchange, ExchangeStatusBar};
 use crate::platform::page_url::PageUrl;
 use crate::platform::visit::{self, Start};
-use crate::session::{self, use_run, use_stage_setup, use_view_mode};
+use crate::session::{self, use_current_lesson, use_run, use_stage_setup, use_view_mode};
 pub use crate::shell::details::{Details, use_details};
 use crate::shell::lesson_header::LessonHeader;
 pub use crate::shell::lesson_header::{MenuItem, More};
@@ -70,14 +70,18 @@ fn keep_presenting() {
     effect(move |_| visit::save("presenting", &mode.is_presenting()));
 }
 
-/// Prefetches the sheets and Details shortly after startup, so that they open without a delay.
+/// Prefetches the code for playing, and then the sheets and Details, so that they open without a delay.
 fn prefetch() {
-    leptos::task::spawn_local(async {
+    let lesson = use_current_lesson();
+    leptos::task::spawn_local(async move {
         prerender::wait_for_first_run().await;
+        prerender::fetch_extras().await;
+        let _ = lesson.fetch_code().await;
+        // Tests and the prerenderer wait for this.
+        let _ = document().document_element().map(|root| root.set_attribute("data-loaded", ""));
         TimeoutFuture::new(1_500).await;
         // A chunk that fails to load is retried when it is opened.
         let _ = load_sheet::fetch().await;
-        prerender::fetch_extras().await;
         let _ = fetch_details().await;
     });
 }

@@ -8,6 +8,7 @@
 //! inspects its target. A right click, a long press and Shift+Enter always open the menu.
 
 mod context;
+mod early_swipe;
 pub mod faults;
 mod focus;
 mod gestures;
@@ -30,6 +31,7 @@ use faultline_scene::Gesture;
 use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
 
 use self::context::StageContext;
+use self::early_swipe::SwipeRecorder;
 pub use self::faults::Actions;
 use self::focus::event_target_of;
 use self::particles::ParticleCanvas;
@@ -44,9 +46,9 @@ use crate::ui::*;
 const DOUBLE_TAP_MS: f64 = 400.0;
 
 chunk! {
-    extras: fn load_interaction(stage: StageContext) -> LazyPane {
+    extras: fn load_interaction(stage: StageContext, swipes: SwipeRecorder) -> LazyPane {
         Rc::new(move || {
-            gestures::listen(stage);
+            gestures::listen(stage, swipes.finish());
             view! { <Menu open=stage.menu/> {reactions::view(stage)} }
         })
     }
@@ -72,6 +74,7 @@ pub fn Stage() -> impl IntoView {
 #[component]
 fn Field(stage: StageContext) -> impl IntoView {
     let effects = use_stage_effects();
+    let swipes = SwipeRecorder::new();
     let last_catch = StoredValue::new(None);
     // A lesson's first step may ask for a tap, so only the menu waits for a chunk.
     let open_menu = move |target: Target| when_fetched(load_menu_opener, move |open| open(stage, target));
@@ -96,6 +99,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             return;
         }
         if let Some(target) = pressed.or_else(|| event_target_of(&event)) {
+            swipes.discard();
             // The keyboard and screen readers reach each message of a stack, but a pointer only its top.
             if event.detail() > 0 && stage.stack_of(&target).is_some() {
                 open_menu(target)
@@ -103,6 +107,7 @@ fn Field(stage: StageContext) -> impl IntoView {
                 activate(target)
             }
         } else if let Some(handle) = handles::handle_of(stage, &event) {
+            swipes.discard();
             handles::activate(stage, &handle);
         } else if event.target() == event.current_target() && !stage.scene.get_untracked().handles.is_empty()
         {
@@ -138,6 +143,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             class:previewing=move || stage.effects.drag().is_some()
             class:zoomed=move || stage.viewport.get().is_zoomed()
             node_ref=stage.field
+            on:pointerdown=move |event| swipes.press(event)
             on:click=on_click
             on:keydown=on_keydown
             on:focusin=on_focus
@@ -148,7 +154,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             <Show when=move || stage.has_had_particles.get()>
                 {deferred(move || load_canvas(stage))}
             </Show>
-            {deferred(move || load_interaction(stage))}
+            {deferred(move || load_interaction(stage, swipes))}
         </div>
     }
 }

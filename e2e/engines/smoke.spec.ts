@@ -49,7 +49,7 @@ async function waitForApp(engine: Browser) {
     addEventListener('error', ({ message }) => uncaught.push(message));
     addEventListener('unhandledrejection', ({ reason }) => uncaught.push(String(reason)));
   });
-  const isReady = () => Boolean(window.faultline?.run() && document.querySelector('.app .node') && !document.querySelector('#first'));
+  const isReady = () => Boolean(window.faultline?.run() && document.querySelector('[data-loaded] .app .node') && !document.querySelector('#first'));
   await expect.poll(() => engine.evaluate(isReady), 'the app starts').toBe(true);
 }
 

@@ -20,6 +20,7 @@ export async function createHandout(page: Page, format: string, slugs: string[])
 
 /** Waits for the app in `frame` to start, and returns the state of its lesson. */
 export async function lessonStatus(frame: Frame): Promise<LessonStatus> {
+  await frame.waitForSelector('html[data-loaded]', { state: 'attached' });
   const status = await frame.waitForFunction(() => (window as unknown as { faultline?: { lesson(): unknown } }).faultline?.lesson());
   return (await status.jsonValue()) as LessonStatus;
 }

@@ -98,7 +98,8 @@ export class Player {
   async ready() {
     await this.page.waitForFunction(() => {
       const api = (window as unknown as { faultline?: { view(): { nodes: unknown[] } } }).faultline;
-      return api !== undefined && api.view().nodes.length > 0 && !document.querySelector('#first, .animating');
+      const isLoaded = 'loaded' in document.documentElement.dataset;
+      return isLoaded && api !== undefined && api.view().nodes.length > 0 && !document.querySelector('#first, .animating');
     });
   }
 

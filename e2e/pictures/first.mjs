@@ -27,8 +27,7 @@ const SCREENS = { wide: [1440, 900], narrow: [390, 844], low: [390, 664] };
 async function capture() {
   await page.waitForSelector('.home svg.picture, .app .lesson-step-title');
   await page.waitForSelector('svg.picture, .order');
-  // A lesson has finished loading once `window.faultline` exists.
-  await page.waitForFunction(() => globalThis.faultline ?? document.querySelector('.home'));
+  await page.waitForFunction(() => document.querySelector('html[data-loaded], .home'));
   for (const [screen, [width, height]] of Object.entries(SCREENS)) {
     await page.setViewportSize({ width, height });
     await page.evaluate(async (screen) => {

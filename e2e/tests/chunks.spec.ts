@@ -56,40 +56,74 @@ test('a protocol that fails to load shows an error and can be retried', async ({
   await page.route(/\/raft-[0-9a-f]+\.wasm$/, (route) => route.abort());
   await page.goto('lesson/raft-elections/');
   await expect(player.lesson.getByRole('heading', { name: 'The lesson could not be loaded' })).toBeVisible();
-  await expect(player.lesson).toContainText('failed to load the protocol `raft`');
+  await expect(player.lesson).toContainText('failed to load part of the app');
   await page.unroute(/\/raft-[0-9a-f]+\.wasm$/);
   await player.lesson.getByRole('button', { name: 'Try again' }).click();
   await player.ready();
   await expect(player.node('S1')).toBeVisible();
 });
 
-test('a step waits for its protocol to load', async ({ page, player, errors }) => {
-  errors.allow(/pbft-|ERR_FAILED/);
-  const laterProtocol = /\/pbft-[0-9a-f]+\.wasm$/;
-  await page.route(laterProtocol, (route) => route.abort());
-  await player.openLesson('byzantine');
+/** The protocol of the fourth step of the Byzantine lesson. */
+const PBFT = /\/pbft-[0-9a-f]+\.wasm$/;
+
+/** Waits for the API, which arrives before the code of the other steps, to report a step. */
+const waitForStep = (page: Page, step: number) =>
+  page.waitForFunction((step) => (window as unknown as { faultline?: { lesson(): { step: number } | null } }).faultline?.lesson()?.step === step, step);
+
+test('a step opens without the code of the next, and Next visibly waits for it', async ({ page, player }) => {
+  const release = await holdRequests(page, PBFT);
+  await page.goto('embed/byzantine/?step=3');
+  await waitForStep(page, 3);
   await page.keyboard.press('Shift+ArrowRight');
-  await expect(player.notice('failed to load the protocol `pbft`')).toBeVisible();
-  const release = await holdRequests(page, laterProtocol);
   await page.keyboard.press('Shift+ArrowRight');
-  await page.keyboard.press('Shift+ArrowRight');
-  expect((await player.status()).step).toBe(1);
+  await expect(page.locator('#go[aria-busy=true]')).toHaveText('Loading…');
+  expect((await player.status()).step).toBe(3);
   release();
-  await expect.poll(async () => (await player.status()).step).toBe(2);
+  await waitForStep(page, 4);
   await waitForRender(page);
-  expect((await player.status()).step).toBe(2);
+  expect((await player.status()).step).toBe(4);
+  await expect(page.locator('#go[aria-busy]')).toHaveCount(0);
 });
 
-test('the replays of attacks are fetched after the first step, and retried', async ({ page, player, errors }) => {
-  errors.allow(/replays-|ERR_FAILED/);
-  const replays = /\/replays-[0-9a-f]+\.wasm$/;
-  await page.route(replays, (route) => route.abort());
-  await player.openLesson('idempotency-keys');
+test('a step that fails to load can be retried', async ({ page, player, errors }) => {
+  errors.allow(/pbft-|ERR_FAILED/);
+  await page.route(PBFT, (route) => route.abort());
+  await player.openLesson('byzantine', '?step=3');
+  // The saved progress names the step now.
+  await player.openLesson('byzantine');
   await page.keyboard.press('Shift+ArrowRight');
-  await expect(player.notice('The next step could not be loaded')).toBeVisible();
-  await page.unroute(replays);
-  await page.keyboard.press('Shift+ArrowRight');
-  await expect.poll(async () => (await player.status()).step).toBe(2);
+  await expect(player.notice('The step could not be loaded')).toBeVisible();
+  await page.unroute(PBFT);
+  await player.button('Try again').click();
+  await waitForStep(page, 4);
+  await expect(player.notice('The step could not be loaded')).toHaveCount(0);
+});
+
+test('API calls keep their order while their code loads', async ({ page, player }) => {
+  const release = await holdRequests(page, /\/api-load-[0-9a-f]+\.wasm$/);
+  await player.openLesson('raft-elections');
+  const calls = await page.evaluateHandle(() => {
+    const api = (window as unknown as { faultline: Record<string, (argument: object) => Promise<unknown>> }).faultline;
+    return [api.load({ protocol: 'raft', nodes: 7 }), api.act({ crash: 'S7' })];
+  });
+  await waitForStep(page, 1);
+  release();
+  expect(await calls.evaluate((calls) => calls[1])).toMatchObject({ text: expect.stringContaining('S7') });
+});
+
+test('a swipe counts even if the code for gestures arrives later', async ({ page, player }) => {
+  const release = await holdRequests(page, /\/extras-[0-9a-f]+\.wasm$/);
+  await page.goto('lesson/raft-elections/?step=7');
+  await waitForStep(page, 7);
+  await expect(page.locator('#first, .animating, .lazy')).toHaveCount(0);
+  const [field, a, b] = await Promise.all([player.stage.locator('.picture'), player.node('S2'), player.node('S3')].map(async (it) => (await it.boundingBox())!));
+  const y = (a.y + a.height / 2 + b.y + b.height / 2) / 2;
+  await page.mouse.move(field.x + 4, y);
+  await page.mouse.down();
+  await page.mouse.move(field.x + field.width - 4, y, { steps: 12 });
+  await page.mouse.up();
+  release();
+  await expect(player.handle('Heal')).toBeVisible();
 });
 
 test('background chunks are retried until they load', async ({ page, player, errors }) => {

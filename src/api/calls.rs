@@ -1,13 +1,14 @@
-//! Dispatches API calls and implements the simpler ones.
+//! The synchronous API calls, `load` and `protocols`.
 
 use faultline_catalog as catalog;
+use faultline_course::Lesson;
 use faultline_model::{SortedMap, Time};
 use faultline_player::{Input, Navigation};
 use faultline_sim::{Run, Scenario, Timeline, TreeJson};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
-use super::{ApiResult, Page, act, as_u32, export, get_property, measure, search, to_js};
+use super::{ApiResult, Page, act, as_u32, get_property, to_js};
 use crate::lesson;
 use crate::platform::lab::{ask_for_consent, needs_consent};
 use crate::session::SessionError;
@@ -60,20 +61,6 @@ fn dispatch_sync(page: Page, name: &str, argument: &JsValue) -> ApiResult {
             page.theme_state.0.set(theme.ok_or("theme expects \"light\", \"dark\" or \"auto\"")?);
             Ok(JsValue::UNDEFINED)
         }
-        _ => Err(format!("unknown method `{name}`")),
-    }
-}
-
-/// Handles an asynchronous call.
-pub async fn call_async(page: Page, name: &str, argument: JsValue) -> ApiResult {
-    match name {
-        "load" => load(page, &argument).await,
-        "act" => untrack(|| act::act(page, &argument)),
-        "export" => export::export(page, &argument).await,
-        "measure" => measure::measure(&argument).await,
-        "selfTest" => measure::self_test(&argument).await,
-        "protocols" => protocols().await,
-        "search" => search::search(page.run, &argument).await,
         _ => Err(format!("unknown method `{name}`")),
     }
 }
@@ -155,11 +142,15 @@ struct ScenarioObject {
     seed: u64,
 }
 
-async fn load(page: Page, argument: &JsValue) -> ApiResult {
+/// Replaces the page's run.
+pub async fn load(page: Page, argument: &JsValue) -> ApiResult {
+    page.lesson.fetch_code().await?;
     let to_message = |SessionError(message)| message;
     if let Some(slug) = get_property(argument, "lesson").and_then(|slug| slug.as_string()) {
-        let lesson = lesson::fetch(&slug).await?;
-        page.editor.load(lesson.scenario(&lesson.settings_at(0))).map_err(to_message)?;
+        let lesson: Lesson = lesson::read("lesson", &slug).await?;
+        let scenario = lesson.scenario(&lesson.settings_at(0));
+        fetch_protocol(&scenario.protocol).await?;
+        page.editor.load(scenario).map_err(to_message)?;
     } else if let Some(run) = get_property(argument, "run") {
         let run = parse_run(&run)?;
         divert_code(&run)?;
@@ -196,7 +187,7 @@ async fn fetch_protocol(protocol: &str) -> Result<(), String> {
 }
 
 /// Describes every protocol, including its knobs, rules and properties.
-async fn protocols() -> ApiResult {
+pub async fn protocols() -> ApiResult {
     let mut infos = vec![];
     for entry in catalog::protocols() {
         fetch_protocol(entry.slug).await?;

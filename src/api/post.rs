@@ -10,7 +10,7 @@ use std::cell::Cell;
 use leptos::ev::message;
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::{CALLS, CallKind, Page, calls, get_property, object};
+use super::{Page, get_property, object, queue};
 use crate::ui::*;
 
 thread_local! {
@@ -35,14 +35,9 @@ pub fn listen(page: Page, backlog: Vec<web_sys::MessageEvent>) {
         let (name, id) =
             (string_field("name").unwrap_or_default(), get_property(&data, "id").unwrap_or_default());
         let argument = get_property(&data, "argument").unwrap_or_default();
+        let call = queue::enqueue(page, name, argument);
         leptos::task::spawn_local(async move {
-            let kind = CALLS.iter().find(|(candidate, _)| *candidate == name).map(|(_, kind)| *kind);
-            let outcome = match kind {
-                Some(CallKind::Sync) => calls::call_sync(page, &name, &argument),
-                Some(CallKind::Async) => calls::call_async(page, &name, argument).await,
-                None => Err(format!("unknown method `{name}`")),
-            };
-            let (key, value) = match outcome {
+            let (key, value) = match call.await {
                 Ok(value) => ("value", value),
                 Err(reason) => ("error", reason.into()),
             };

@@ -165,7 +165,7 @@ impl RecordStore {
         let result = Outcome {
             completion: Some(true),
             score: Some(Score { scaled: lesson.score }),
-            duration: Some(format!("PT{seconds:.0}S")),
+            duration: Some(format!("PT{}S", seconds.round() as u64)),
             ..Outcome::default()
         };
         self.send(Statement {

@@ -116,6 +116,14 @@ fn next_page(player: LessonPlayer) -> Option<(String, String)> {
     })
 }
 
+chunk! { extras: pub fn load_prefetcher() -> fn(LessonPlayer) { prefetch_next_page } }
+
+fn prefetch_next_page(player: LessonPlayer) {
+    if let Some((href, _)) = next_page(player) {
+        prerender::prefetch_page(&href);
+    }
+}
+
 /// Renders the whole rule card. It comes first, because the quiz relies on it.
 fn rules(lesson: &Lesson) -> Option<View> {
     let lines = lesson.summary_card();

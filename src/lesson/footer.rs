@@ -21,11 +21,14 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
         Some(PrimaryAction::TryAnother) if pager.shows(CardKind::Choices) => None,
         action => action,
     });
+    let is_loading = player.loader.is_slow;
     let text = Memo::new(move |_| match action.get() {
+        _ if is_loading.get() => Some(tr!("Loading…").to_owned()),
         Some(action) => Some(player.with(|runner| label(action, runner))),
         None => pager.intro_action().map(str::to_owned),
     });
     let press = move |_| match action.get_untracked() {
+        _ if is_loading.get_untracked() => {}
         None => pager.leave_intro(),
         Some(PrimaryAction::TryAnother) => {
             pager.turn_to(CardKind::Choices);
@@ -40,19 +43,7 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
         action.get() == Some(PrimaryAction::Reset)
             && player.read(|it| it.task().is_some_and(|task| task.feedback().is_some()))
     };
-    let is_soft = move || {
-        matches!(
-            action.get(),
-            Some(
-                PrimaryAction::SkipAhead
-                    | PrimaryAction::Reset
-                    | PrimaryAction::TryAnother
-                    | PrimaryAction::Design(
-                        DesignAction::FillIn | DesignAction::Cancel | DesignAction::Explain
-                    )
-            )
-        )
-    };
+    let is_soft = move || action.get().is_some_and(is_secondary);
     let limits = use_restrictions();
     let (hides_hints, locks_hints) =
         (limits.hidden.contains(&Feature::Hints), limits.disables(Feature::Hints));
@@ -99,13 +90,14 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
             {pager.buttons()}
             <button
                 type="button" id="go" class="go" class:soft=is_soft class:stuck=is_stuck
-                hidden=has_no_main on:click=press
+                hidden=has_no_main aria-busy=move || is_loading.get().then_some("true") on:click=press
             >
                 {text}
                 {move || player.is_celebrating.get().then(confetti)}
             </button>
             {move || can_undo.get().then(|| aid(Icon::Undo, tr!("Undo"), AttemptInput::Undo.into(), false))}
             {move || (has_hint.get() && !hides_hints).then(|| aid(Icon::Hint, tr!("Hint"), AttemptInput::Hint.into(), locks_hints))}
+            {pending_hint(player)}
             {move || can_reset.get().then(|| aid(Icon::Restart, tr!("Reset"), AttemptInput::Reset.into(), false))}
             {move || can_play_on.get().then(|| aid(Icon::Play, tr!("Play on"), AttemptInput::PlayOn.into(), false))}
             {move || can_attack.get().then(|| aid(Icon::Restart, tr!("Attack it anyway"), DialInput::AttackRepair.into(), false))}
@@ -114,6 +106,28 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
                 <button type="button" class="btn quiet skip" on:click=move |_| player.next()>{tr!("Skip")}</button>
             })}
         </div>
+    }
+}
+
+/// Returns `true` if the main button shouldn't draw attention to `action`.
+fn is_secondary(action: PrimaryAction) -> bool {
+    matches!(
+        action,
+        PrimaryAction::SkipAhead
+            | PrimaryAction::Reset
+            | PrimaryAction::TryAnother
+            | PrimaryAction::Design(DesignAction::FillIn | DesignAction::Cancel | DesignAction::Explain)
+    )
+}
+
+/// Stands in for the Hint button while the adviser is still downloading or searching.
+fn pending_hint(player: LessonPlayer) -> impl IntoView {
+    let is_pending =
+        Memo::new(move |_| player.read(|it| it.task().is_some_and(|task| task.hints().is_pending())));
+    view! {
+        <Show when=move || is_pending.get()>
+            <button type="button" class="btn quiet aid" disabled=true aria-busy="true">{Icon::Hint.view()}{tr!("Loading…")}</button>
+        </Show>
     }
 }
 

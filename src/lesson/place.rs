@@ -56,7 +56,16 @@ impl Place {
     /// Returns the place at which the app crashed, or at which a reload interrupted a task. After a failed restart,
     /// that's the start of the step.
     pub fn recover() -> Option<Place> {
-        match (visit::start(), visit::take::<Place>(KEY)) {
+        Place::from_saved(visit::take(KEY))
+    }
+
+    /// Returns the screen of the place that [`Place::recover`] will return.
+    pub fn recoverable_screen() -> Option<Screen> {
+        Place::from_saved(visit::peek(KEY))?.screen()
+    }
+
+    fn from_saved(place: Option<Place>) -> Option<Place> {
+        match (visit::start(), place) {
             // The stored progress may be newer than the copy, or may have been cleared.
             (Start::Normal, place) => {
                 place.filter(|place| !place.moves.is_empty()).map(|place| Place { progress: None, ..place })

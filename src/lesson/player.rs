@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use faultline_chunk::chunk;
-use faultline_course::{Lesson, LessonPart, Settings};
+use faultline_course::{Lesson, Settings};
 use faultline_i18n::tr;
 use faultline_model::Time;
 use faultline_player::activity::{DesignState, DialState};
@@ -18,10 +18,11 @@ use faultline_scene as scene;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
 
+use super::code::StepLoader;
 use super::place::Place;
 use super::scroll::{begin_reading, focus_untried_answer, show_feedback};
 use super::status::{stage_config, status};
-use super::{design, end, fetch_code, sandbox};
+use super::{design, end, sandbox};
 use crate::platform::exchange::use_exchange;
 use crate::platform::progress::{ProgressStore, today};
 use crate::platform::visit::{self, Start};
@@ -31,7 +32,7 @@ use crate::session::{
     use_playback, use_restrictions, use_run, use_stage_effects, use_stage_setup, use_startup, use_view_mode,
 };
 use crate::shell::use_details;
-use crate::ui::widgets::{focus_on, is_focus_lost, spawn_eager, when_fetched};
+use crate::ui::widgets::{focus_on, is_focus_lost, when_fetched};
 use crate::ui::*;
 
 /// The delay before a verdict is announced, which lets the narration and the new focus be spoken first.
@@ -63,6 +64,7 @@ pub struct PlayerSignals {
     player: StoredValue<Player>,
     /// The inputs that have arrived while the run was suspended, such as the result of a search.
     postponed: StoredValue<Vec<Input>>,
+    pub loader: StepLoader,
     /// A reason to refuse every change to the run, whatever the player allows.
     pub refusal: StoredValue<Option<&'static str>>,
     /// Notifies the readers of `player`. It doesn't fire for ticks and events that only move the run along.
@@ -179,6 +181,7 @@ impl LessonPlayer {
             store,
             player: StoredValue::new(player),
             postponed: StoredValue::new(vec![]),
+            loader: StepLoader::new(),
             refusal: StoredValue::new(None),
             changed: RwSignal::new(()),
             quiz_open: RwSignal::new(false),
@@ -189,10 +192,6 @@ impl LessonPlayer {
             Input::Navigate(Navigation::Next | Navigation::Back)
                 if store.is_none() || this.lesson().is_playground() =>
             {
-                Flow::Continue
-            }
-            Input::Navigate(Navigation::Next) => {
-                this.next();
                 Flow::Continue
             }
             // The API names the screen of the page's lesson, which Details doesn't have.
@@ -291,24 +290,9 @@ impl LessonPlayer {
         }
     }
 
-    /// Moves to the next screen, once the protocols of the later steps have loaded.
+    /// Moves to the next screen, once its code has loaded.
     pub fn next(self) {
-        // An edit to a custom lesson may dispose of this player during the download.
-        let screen =
-            move || self.changed.try_get_untracked().map(|()| untrack(|| self.with(LessonRunner::screen)));
-        let (before, lesson) = (screen(), self.lesson());
-        spawn_eager(Box::pin(async move {
-            match fetch_code(&lesson, LessonPart::Steps).await {
-                // Pressing twice during the download advances only once.
-                Ok(()) if screen() == before => self.send(Navigation::Next),
-                Ok(()) => {}
-                // After a deployment, the old chunks are gone, and only a reload helps.
-                Err(reason) => notify(
-                    Severity::Warning,
-                    tr!("The next step could not be loaded: {reason}. Try again, or reload the page."),
-                ),
-            }
-        }));
+        self.send(Navigation::Next);
     }
 
     /// Answers the step's prediction, which starts its run, and schedules a review if the answer is wrong.
@@ -374,6 +358,9 @@ impl LessonPlayer {
             self.postponed.update_value(|inputs| inputs.push(input));
             return Flow::Continue;
         }
+        if matches!(&input, Input::Navigate(navigation) if self.loader.postpone(self, navigation)) {
+            return Flow::Continue;
+        }
         let animation_state = || {
             let state = |timeline: &Timeline| {
                 self.player.with_value(|it| Some((it.run()?.animation_state(timeline), it.holds_messages())))
@@ -381,7 +368,7 @@ impl LessonPlayer {
             untrack(|| (self.run.revision(), self.run.with_timeline(state)))
         };
         let is_intervention = || untrack(|| self.run.with_timeline(|it| it.action_at(it.cursor()).is_some()));
-        let (is_event, is_seek) = (input == Input::Event, input == Input::Seek);
+        let (is_event, is_seek) = (matches!(input, Input::Event), matches!(input, Input::Seek));
         let before = matches!(input, Input::Tick(_)).then(animation_state);
         let commands = self.update(input);
         let is_routine = (before.is_some() || is_seek || is_event && is_intervention() != Some(true))

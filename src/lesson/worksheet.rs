@@ -37,8 +37,8 @@ chunk! { panels: fn printer() -> Printer { lay_out } }
 /// Loads the code needed to lay out `lesson` synchronously. Returns `None` if a download fails.
 pub async fn load(lesson: &Lesson) -> Option<(Printer, Option<LazyPane>)> {
     prerender::fetch_extras().await;
-    let lay_out = printer().await.ok()?;
     fetch_code(lesson, LessonPart::Steps).await.ok()?;
+    let lay_out = printer().await.ok()?;
     let has_ordering = lesson.steps.iter().any(|step| step.order.is_some());
     Some((lay_out, if has_ordering { load_order().await.ok() } else { None }))
 }

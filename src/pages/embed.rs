@@ -25,7 +25,7 @@ use crate::workbench::transport::Transport;
 use crate::{api, shell};
 
 /// The path prefix of sandbox embeds.
-const SANDBOX_PREFIX: &str = "free/";
+pub const SANDBOX_PREFIX: &str = "free/";
 
 /// The contents of an embed.
 #[derive(Clone, Copy, PartialEq, Eq)]

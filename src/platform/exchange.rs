@@ -208,6 +208,14 @@ impl Exchange {
         self.show_message(false, tr!("Canceled. Nothing was changed.").to_owned(), self.can_go_back());
     }
 
+    /// Downloads the code for opening a run of `protocol`, which may belong to any step of the page's lesson.
+    async fn fetch_code(self, protocol: &str) -> Result<(), String> {
+        if let Some(host) = self.host {
+            host.lesson.fetch_code().await?;
+        }
+        faultline_catalog::fetch(protocol).await.map_err(|error| error.to_string())
+    }
+
     /// Replaces the current run, keeping it as the previous one.
     fn replace_run(self, timeline: Timeline, screen: Option<Screen>) {
         let Some(host) = self.host else { return };

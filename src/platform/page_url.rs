@@ -119,7 +119,7 @@ const MAX_QUOTED_CHARS: usize = 40;
 const EXPECTED_FEATURES: &str =
     msg!("expected a comma-separated list of answers, hints, details, share or faults");
 
-chunk! { api: fn linked_run(text: String) -> Result<Run, String> { decode_link(&text) } }
+chunk! { links: fn linked_run(text: String) -> Result<Run, String> { decode_link(&text) } }
 
 /// Decodes the run in a fragment, and leaves for the code lab if the run belongs there.
 fn decode_link(text: &str) -> Result<Run, String> {

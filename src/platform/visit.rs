@@ -72,10 +72,18 @@ pub fn take<T: DeserializeOwned>(key: &str) -> Option<T> {
     crate::platform::json::from_value(&take_value(key)?)
 }
 
+/// Like [`take`], but leaves the value for a later call.
+pub fn peek<T: DeserializeOwned>(key: &str) -> Option<T> {
+    crate::platform::json::from_value(&restored_value(key)?)
+}
+
+fn restored_value(key: &str) -> Option<JsValue> {
+    Reflect::get(&property("restored"), &key.into()).ok().filter(|value| !value.is_null_or_undefined())
+}
+
 fn take_value(key: &str) -> Option<JsValue> {
-    let (restored, key): (Object, JsValue) = (property("restored").unchecked_into(), key.into());
-    let value = Reflect::get(&restored, &key).ok().filter(|value| !value.is_null_or_undefined())?;
-    Reflect::delete_property(&restored, &key).ok().map(|_| value)
+    let (restored, value): (Object, _) = (property("restored").unchecked_into(), restored_value(key)?);
+    Reflect::delete_property(&restored, &key.into()).ok().map(|_| value)
 }
 
 /// Gives `signal` the value that it had before a [`Start::Restart`], and saves its changes until the current

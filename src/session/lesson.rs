@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use faultline_chunk::{Chunk, fetch_all};
 use faultline_player::runner::Screen;
 use serde::Serialize;
 
@@ -10,6 +11,8 @@ use crate::ui::*;
 /// The learner's place in the page's lesson, for the header, links and the API.
 #[derive(Clone, Copy)]
 pub struct CurrentLesson {
+    /// The code of all steps, on a page that starts without some of it.
+    chunks: StoredValue<Vec<&'static Chunk>>,
     status: RwSignal<Option<Rc<LessonStatus>>>,
 }
 
@@ -19,7 +22,17 @@ pub fn use_current_lesson() -> CurrentLesson {
 
 impl CurrentLesson {
     pub(super) fn new() -> CurrentLesson {
-        CurrentLesson { status: RwSignal::new(None) }
+        CurrentLesson { chunks: StoredValue::new(vec![]), status: RwSignal::new(None) }
+    }
+
+    /// Sets the chunks for [`CurrentLesson::fetch_code`].
+    pub fn set_chunks(self, chunks: Vec<&'static Chunk>) {
+        self.chunks.set_value(chunks);
+    }
+
+    /// Downloads the code of all steps. Await this before opening a run from elsewhere, which may belong to any of them.
+    pub async fn fetch_code(self) -> Result<(), String> {
+        fetch_all(&self.chunks.try_get_value().unwrap_or_default()).await.map_err(|error| error.to_string())
     }
 
     /// Returns the learner's status, or `None` on a page without a lesson.

@@ -52,6 +52,11 @@ impl Startup {
         self.options.set_value(options);
     }
 
+    /// Returns `true` if the URL has a run that has yet to be opened.
+    pub fn has_linked_run(self) -> bool {
+        self.options.with_value(|options| options.run.is_some())
+    }
+
     /// Discards the URL's run and position, but not its seed.
     pub fn ignore_linked_run(self) {
         self.options.update_value(|options| (options.run, options.position) = (None, None));

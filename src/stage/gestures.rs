@@ -11,6 +11,7 @@ use leptos::ev::{self, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use wasm_bindgen::JsCast;
 
 use super::context::StageContext;
+use super::early_swipe::Swipe;
 use super::focus::{event_target_of, navigate};
 use super::partition::{extend, partition_along};
 use super::viewport::Viewport;
@@ -63,11 +64,14 @@ struct Gestures {
     pointers: StoredValue<Vec<(i32, Point)>>,
 }
 
-/// Handles gestures on the stage until the current owner is cleaned up.
-pub fn listen(stage: StageContext) {
+/// Handles gestures on the stage, starting with `early_swipe`, until the current owner is cleaned up.
+pub fn listen(stage: StageContext, early_swipe: Option<Swipe>) {
     let Some(field) = stage.field.get_untracked() else { return };
     let gestures =
         Gestures { stage, gesture: StoredValue::new(Gesture::None), pointers: StoredValue::new(vec![]) };
+    if let Some(swipe) = early_swipe {
+        gestures.replay(&swipe);
+    }
     on_element(&field, ev::pointerdown, move |event| gestures.press(&event));
     on_element(&field, ev::pointermove, move |event| gestures.track(&event));
     on_window(ev::pointerup, move |event| gestures.release(&event, true));
@@ -102,6 +106,16 @@ pub fn listen(stage: StageContext) {
 }
 
 impl Gestures {
+    fn replay(self, swipe: &Swipe) {
+        self.press(&swipe.press);
+        swipe.moves.iter().for_each(|event| self.track(event));
+        if let Some(event) = &swipe.release {
+            self.release(event, true);
+            // No click follows.
+            self.stage.pressed.set_value(None);
+        }
+    }
+
     /// Returns an event's position in viewport coordinates.
     fn position(self, event: &MouseEvent) -> Point {
         let Some(field) = self.stage.field.get() else { return Point::default() };

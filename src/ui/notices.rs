@@ -2,6 +2,8 @@
 //!
 //! A document has one list of notices and one live region, so any code can write to them without a context.
 
+use std::rc::Rc;
+
 use super::widgets::Icon;
 use super::*;
 
@@ -27,6 +29,7 @@ struct Notice {
     id: u32,
     severity: Severity,
     text: String,
+    retry: Option<Rc<dyn Fn()>>,
 }
 
 /// Announces `text` to screen readers.
@@ -41,12 +44,20 @@ pub fn last_announcement() -> String {
 
 /// Shows and announces a notice. It replaces any with the same text, or the oldest if the list is full.
 pub fn notify(severity: Severity, text: impl Into<String>) {
-    let text = text.into();
+    show(severity, text.into(), None);
+}
+
+/// Shows and announces a warning with a button that calls `retry`.
+pub fn offer_retry(text: &str, retry: impl Fn() + 'static) {
+    show(Severity::Warning, text.to_owned(), Some(Rc::new(retry)));
+}
+
+fn show(severity: Severity, text: String, retry: Option<Rc<dyn Fn()>>) {
     announce(text.clone());
     notices().update(|notices| {
         let id = notices.last().map_or(1, |last| last.id + 1);
         notices.retain(|notice| notice.text != text);
-        notices.push(Notice { id, severity, text });
+        notices.push(Notice { id, severity, text, retry });
         if notices.len() > MAX_NOTICES {
             notices.remove(0);
         }
@@ -68,12 +79,15 @@ fn notices() -> RwSignal<Vec<Notice>> {
 /// The list of notices.
 #[component]
 pub fn Notices() -> impl IntoView {
-    let render = |Notice { severity, text, .. }| {
+    let render = |Notice { severity, text, retry, .. }| {
+        let retry = retry
+            .map(|retry| view! { <button class="btn" on:click=move |_| retry()>{tr!("Try again")}</button> });
         let message = view! { <p>{text.clone()}</p> };
         let dismiss = move |_| dismiss_notice(&text);
         view! {
             <div class="notice" class:warning=severity == Severity::Warning>
                 {message}
+                {retry}
                 <button class="btn square quiet" aria-label=tr!("Dismiss this message") on:click=dismiss>
                     {Icon::Close.view()}
                 </button>

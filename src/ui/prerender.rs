@@ -9,10 +9,11 @@ use std::cell::RefCell;
 use std::task::{Poll, Waker};
 use std::time::Duration;
 
-use faultline_chunk::chunk;
-use wasm_bindgen::JsCast;
+use faultline_chunk::{code, fetch_all};
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, MouseEvent};
 
+use crate::ui::script::Script;
 use crate::ui::*;
 
 /// The duration of the `.scene.animating` animation in `style/stage.css`.
@@ -23,21 +24,21 @@ thread_local! {
     static WAITERS: RefCell<Option<Vec<Waker>>> = const { RefCell::new(None) };
 }
 
-/// Starts the downloads that a lesson's first run needs and defers all others. Call once at startup.
+/// Starts the downloads that a lesson's first run needs. Call once at startup.
 ///
 /// The downloads start this late so that they don't compete with the main bundle. On a slow phone they finish
 /// while the app initializes.
 pub fn init() {
     activate_links("preload");
-    match document().query_selector(".first[data-page^=lesson] #first") {
-        Ok(Some(_)) => WAITERS.set(Some(vec![])),
-        _ => resume_downloads(),
+    // The critical styles only cover the prerendered step.
+    if !matches!(document().query_selector(".first[data-page^=lesson] #first"), Ok(Some(_))) {
+        activate_links("stylesheet");
     }
 }
 
-/// Returns `true` while downloads are deferred in favor of a lesson's first run.
-pub fn is_deferring_downloads() -> bool {
-    WAITERS.with_borrow(Option::is_some)
+/// Holds background downloads back until the frame after [`hand_over`].
+pub fn defer_downloads() {
+    WAITERS.set(Some(vec![]));
 }
 
 /// Waits until the first run no longer needs the network and the CPU to itself.
@@ -55,19 +56,25 @@ pub fn resume_downloads() {
     WAITERS.take().unwrap_or_default().into_iter().for_each(Waker::wake);
 }
 
-chunk! {
-    /// Loads the code that no first run needs: keyboard shortcuts, gestures, menus and evidence.
-    extras: fn extras() {}
+code! {
+    /// The code that no first run needs: keyboard shortcuts, gestures, menus and evidence.
+    extras: static EXTRAS: fn() = || {}
 }
-chunk! {
-    /// Loads the code that only some first runs need: charts, partitions and large clusters.
-    figures: fn figures() {}
+code! {
+    /// The code that only some first runs need: charts and large clusters.
+    figures: pub static FIGURES: fn() = || {}
 }
 
 /// Prefetches the chunks that every page with a stage eventually uses. Errors are ignored, because each chunk
 /// is requested again when it's needed.
 pub async fn fetch_extras() {
-    let _ = (extras().await, figures().await);
+    let _ = fetch_all(&[EXTRAS.chunk(), FIGURES.chunk()]).await;
+}
+
+/// Asks `scripts/prefetch.js` to cache the page at `href`, which the learner is likely to open next.
+pub fn prefetch_page(href: &str) {
+    // The function is missing wherever prefetching is unwanted, such as in a frame.
+    let _ = Script::from(JsValue::from(window())).call("faultlinePrefetch", &[href.into()]);
 }
 
 /// Activates the `<link data-later="…">` elements of the given kind by setting their `rel` attribute.

@@ -16,7 +16,7 @@ pub use colors::hue_attr;
 pub use file::FileButton;
 pub use focus::{focus_on, hand_off_focus, is_focus_lost, preserve_focus, reveal, reveal_element};
 pub use icons::Icon;
-pub use lazy::{LazyPane, PaneFuture, deferred, lazy, lazy_from, spawn_eager, when_fetched};
+pub use lazy::{INDICATOR_DELAY, LazyPane, PaneFuture, deferred, lazy, lazy_from, spawn_eager, when_fetched};
 pub use menu::MenuBox;
 pub use popover::popover;
 pub use site_header::SiteHeader;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultline_model::FigureKind;
-use faultline_scene::{Frame, fetch_figure, panel_figure};
+use faultline_scene::{Frame, figure_chunk, panel_figure};
 use faultline_sim::AnyWorld;
 use leptos::html::Div;
 
@@ -15,7 +15,7 @@ use crate::ui::*;
 pub fn view(kind: FigureKind, world: Option<Signal<Option<Box<dyn AnyWorld>>>>) -> View {
     lazy_from(tr!("The panel"), move || {
         Box::pin(async move {
-            fetch_figure(kind).await.map_err(|error| error.to_string())?;
+            figure_chunk(kind).fetch().await.map_err(|error| error.to_string())?;
             Ok(Rc::new(move || figure(kind, world)) as LazyPane)
         })
     })

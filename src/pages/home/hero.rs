@@ -3,13 +3,14 @@
 use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, ScenarioError};
+use faultline_chunk::fetch_all;
 use faultline_course::Labels;
 use faultline_model::{Body, Duration, Hue, NodeId, SystemVerdict, Time};
 use faultline_player::tools::Tool;
 use faultline_player::{Input, Touch};
 use faultline_scene::{
     Arrangement, Banner, Casting, Gesture, Handle, Overlay, Part, Requirements, ScreenSpec, Staging, Tone,
-    describe, fetch_screens,
+    chunks_for, describe,
 };
 use faultline_sim::{Action, AnyWorld, Scenario, Timeline, system_verdict};
 
@@ -122,8 +123,7 @@ fn labels() -> Labels {
     Labels { messages, cells: vec![Default::default()], ..Labels::default() }
 }
 
-/// Returns the staging. It rehearses a write and a failover to reserve room, so that the servers never move.
-fn staging() -> Result<Staging, ScenarioError> {
+fn casting() -> Casting {
     let server = Part { shows: Some(vec![]), ..Part::default() };
     let ana = Part {
         drawing: Some(Body::Ana),
@@ -133,7 +133,12 @@ fn staging() -> Result<Staging, ScenarioError> {
         ..server.clone()
     };
     let parts = vec![("server".to_owned(), server), ("client".to_owned(), ana)];
-    let casting = Casting { parts, has_tools: true, ..Casting::default() };
+    Casting { parts, has_tools: true, ..Casting::default() }
+}
+
+/// Returns the staging. It rehearses a write and a failover to reserve room, so that the servers never move.
+fn staging() -> Result<Staging, ScenarioError> {
+    let casting = casting();
     let (mut timeline, mut requirements) = (start()?, Requirements::default());
     add_item(&mut timeline);
     for event in 0..WRITE_EVENTS + REHEARSED_EVENTS {
@@ -159,13 +164,21 @@ pub fn LiveDemo() -> impl IntoView {
     let fetch = || -> PaneFuture {
         Box::pin(async {
             catalog::fetch(PROTOCOL).await.map_err(|error| error.to_string())?;
-            fetch_screens().await.map_err(|error| error.to_string())?;
+            fetch_all(&chunks_for(&casting())).await.map_err(|error| error.to_string())?;
+            request_animation_frame(prefetch_lesson);
             // The pane is rendered inside a reactive closure, which must not subscribe to the run.
             let stage: LazyPane = Rc::new(|| untrack(render_stage));
             Ok(stage)
         })
     };
     view! { <div class="live">{lazy_from(tr!("The stage"), fetch)}</div> }
+}
+
+/// Prefetches the page that the main button leads to.
+fn prefetch_lesson() {
+    if let Ok(Some(link)) = document().query_selector("body > :not(#first) .hero-start") {
+        prerender::prefetch_page(&link.get_attribute("href").unwrap_or_default());
+    }
 }
 
 fn render_stage() -> View {

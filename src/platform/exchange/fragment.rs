@@ -1,7 +1,6 @@
 //! Opens a shared link that differs from the current URL only in its fragment. The browser doesn't reload the
 //! page for such a link.
 
-use faultline_catalog as catalog;
 use faultline_chunk::chunk;
 use faultline_sim::{Run, Timeline};
 
@@ -11,7 +10,7 @@ use crate::platform::page_url::PageUrl;
 use crate::session;
 use crate::ui::*;
 
-chunk! { api: fn fragment_opener() -> fn(Exchange) { open_fragment } }
+chunk! { links: fn fragment_opener() -> fn(Exchange) { open_fragment } }
 
 /// Opens the run in the URL fragment whenever the fragment changes.
 pub fn watch(exchange: Exchange) {
@@ -34,7 +33,7 @@ fn open_fragment(exchange: Exchange) {
         let PageUrl { startup, step, mut warnings, .. } = PageUrl::current().await;
         // The code lab watches the fragment for its own runs.
         if let Some(run) = startup.run.as_ref().filter(|run| !needs_consent(&run.scenario)) {
-            match replay(run).await {
+            match replay(exchange, run).await {
                 _ if exchange.is_canceled(job) => return,
                 // The page is still loading and will pick the run up when it starts.
                 Ok(_) if exchange.on_run_replaced.with_value(Option::is_none) => {
@@ -50,7 +49,7 @@ fn open_fragment(exchange: Exchange) {
     });
 }
 
-async fn replay(run: &Run) -> Result<Timeline, String> {
-    catalog::fetch(&run.scenario.protocol).await.map_err(|error| error.to_string())?;
+async fn replay(exchange: Exchange, run: &Run) -> Result<Timeline, String> {
+    exchange.fetch_code(&run.scenario.protocol).await?;
     session::replay(run).map_err(|error| error.0)
 }

@@ -1,6 +1,5 @@
 //! Opens a run: parses it, replays it, and reports where the replay differs from the file.
 
-use faultline_catalog as catalog;
 use faultline_chunk::chunk;
 use faultline_sim::file::{Difference, TraceComparer};
 use faultline_sim::{Run, RunFile, Scenario, Script, Timeline, link};
@@ -108,7 +107,7 @@ impl Exchange {
                 );
             }
         }
-        catalog::fetch(&scenario.protocol).await.map_err(|error| error.to_string())?;
+        self.fetch_code(&scenario.protocol).await?;
         if !self.page.with_value(|page| handoff::can_display(page, &scenario)) {
             handoff::send(self, &scenario, name, &source)?;
             return Ok(None);

@@ -4,8 +4,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use faultline_catalog as catalog;
-use faultline_chunk::chunk;
+use faultline_chunk::{chunk, fetch_all};
 use faultline_course::{Lesson, LessonPart, PuzzleEntry};
 use faultline_homework::{
     Fingerprint, Fingerprints, Item, ItemSource, Mark, PuzzleGrader, Task, design_fingerprint,
@@ -150,9 +149,9 @@ async fn load_puzzle(source: ItemSource) -> Result<Rc<PuzzleGrader>, String> {
         Some(file) => compile(file).await?,
         None => fetch_puzzle(source.item.slug(), &source.language).await?,
     };
-    for protocol in puzzle.protocols(LessonPart::Steps) {
-        catalog::fetch(protocol).await.map_err(|error| error.to_string())?;
-    }
+    fetch_all(&faultline_player::chunks_for(&puzzle, LessonPart::Steps))
+        .await
+        .map_err(|error| error.to_string())?;
     let grader = Rc::new(PuzzleGrader::new(puzzle));
     PUZZLES.with_borrow_mut(|all| all.push((source, grader.clone())));
     Ok(grader)

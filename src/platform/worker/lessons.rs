@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::sync::OnceLock;
 
 use faultline_catalog as catalog;
-use faultline_chunk::chunk;
+use faultline_chunk::{chunk, fetch_all};
 use faultline_course::authoring::{Analysis, Analyzer};
 use faultline_course::{chapters, compile_all, glossary, init_outline, init_presentations};
 use faultline_player::prepare;
@@ -51,8 +51,8 @@ pub async fn start(request: LessonRequest) -> Result<Box<dyn LessonJob>, String>
     for entry in catalog::protocols().iter().filter(|entry| request.text.contains(entry.slug)) {
         catalog::fetch(entry.slug).await.map_err(|error| error.to_string())?;
     }
-    faultline_scene::fetch_all_figures().await.map_err(|error| error.to_string())?;
-    faultline_player::fetch_replays().await.map_err(|error| error.to_string())?;
+    let chunks = [faultline_scene::all_chunks(), faultline_player::activity_chunks()].concat();
+    fetch_all(&chunks).await.map_err(|error| error.to_string())?;
     Ok(create_job(request, REFERENCES.get().cloned().unwrap_or_default()))
 }
 

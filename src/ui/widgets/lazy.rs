@@ -18,7 +18,7 @@ pub type LazyPane = Rc<dyn Fn() -> View>;
 pub type PaneFuture = Pin<Box<dyn Future<Output = Result<LazyPane, String>>>>;
 
 /// The delay before a loading indicator appears.
-const INDICATOR_DELAY: Duration = Duration::from_millis(400);
+pub const INDICATOR_DELAY: Duration = Duration::from_millis(400);
 
 /// The delay before a failed background fetch is retried.
 const RETRY_DELAY_MS: u32 = 3_000;

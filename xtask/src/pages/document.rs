@@ -27,10 +27,9 @@ pub fn render(
              type=\"application/wasm\">\n"
         ));
     }
-    if page.path.starts_with("lesson/") {
-        let path = &page.path;
+    if let Some(slug) = page.lesson_slug() {
         head.push_str(&format!(
-            "<link rel=\"preload\" href=\"{path}lesson.json\" crossorigin=\"anonymous\" as=\"fetch\">\n"
+            "<link rel=\"preload\" href=\"lesson/{slug}/lesson.json\" crossorigin=\"anonymous\" as=\"fetch\">\n"
         ));
     }
     let template = if page.is_static { strip_scripts(template) } else { template.to_owned() };
@@ -193,6 +192,16 @@ mod tests {
         assert!(!html.contains("<script"));
         let html = with_static_script(&html, "static-2.js", &template).unwrap();
         assert!(html.contains("<script src=\"static-2.js\" data-build=\"start-1.js\"></script></head>"));
+    }
+
+    #[test]
+    fn lessons_and_their_embeds_preload_the_lesson() {
+        let preloads = |path: &str, file: &str| {
+            let page = Page { path: path.to_owned(), ..lesson() };
+            render(TEMPLATE, &page, "s.css", &BTreeSet::new(), None).unwrap().contains(file)
+        };
+        assert!(["lesson/raft/", "embed/raft/"].iter().all(|path| preloads(path, "lesson/raft/lesson.json")));
+        assert!(!["embed/free/raft/", "embed/design/"].iter().any(|path| preloads(path, "lesson.json")));
     }
 
     #[test]

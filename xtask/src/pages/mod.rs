@@ -69,6 +69,12 @@ impl Page {
         }
     }
 
+    /// Returns the slug of the course's lesson that the page shows or embeds.
+    fn lesson_slug(&self) -> Option<&str> {
+        let (section, slug) = self.path.trim_end_matches('/').split_once('/')?;
+        (["lesson", "embed"].contains(&section) && slug != "design" && !slug.contains('/')).then_some(slug)
+    }
+
     /// Returns `true` if the page may fetch lessons from other origins.
     fn fetches_cross_origin(&self) -> bool {
         ["author", "play"].contains(&&*self.id())

@@ -62,6 +62,11 @@ impl Hints {
             && self.advice().is_none_or(|advice| advice.next.is_some() || advice.last_winnable.is_some())
     }
 
+    /// Returns `true` if the learner has asked for the next move, and the adviser has yet to answer.
+    pub fn is_pending(&self) -> bool {
+        self.wants_move && self.inquiry().is_some()
+    }
+
     /// Returns the key of the next move, if the learner has asked for it.
     pub(super) fn next_move(&self) -> Option<&str> {
         self.advice().filter(|_| self.wants_move)?.next.as_deref()
