@@ -26,8 +26,7 @@ addEventListener('fetch', (event) => {
   const url = stripQueryAndFragment(request.url);
   if (request.method !== 'GET' || !url.startsWith(registration.scope)) return;
   if (request.mode === 'navigate') event.respondWith(servePage(event, url));
-  else if (appFiles.includes(url)) event.respondWith(fromCache(url).then((cached) => cached ?? fetch(request)));
-  else if (modules.includes(url)) event.respondWith(serveModule(url));
+  else if (appFiles.includes(url) || modules.includes(url)) event.respondWith(serveModule(url));
   else if (/\/solutions-\w+\.bin$/.test(url)) event.respondWith(serveModule(url));
   else if (url.endsWith('/lesson.json')) event.respondWith(serveLesson(url));
   else if (catalogs.includes(url) || /\/lesson\.[\w-]+\.json$/.test(url)) event.respondWith(serveUnhashed(event, url));
@@ -69,7 +68,7 @@ async function serveLesson(url) {
   return pending?.clone() ?? fromNetwork(url).catch(async () => (await fromCache(url)) ?? Response.error());
 }
 
-/** Serves a file from `modules/`, a chunk of the lab or a lesson's solutions. Their names are hashed, so they are cache-first. */
+/** Serves a file of the app, a module or a lesson's solutions. Their names are hashed, so they are cache-first. */
 async function serveModule(url) {
   const cached = await fromCache(url);
   if (cached) return cached;
@@ -117,8 +116,10 @@ async function cachePage(url, page, pendingLesson) {
 /** Caches the app, the home page, all open pages, and every page that an older version had cached. */
 async function precache() {
   const cache = await caches.open(CACHE_NAME);
+  // To save data, each file is cached when it's first used instead.
+  const files = navigator.connection?.saveData ? [] : appFiles;
   // One at a time, which leaves most of a slow connection to the open page.
-  for (const url of appFiles) await cache.put(url, (await caches.match(url)) ?? (await fetchOrThrow(url)));
+  for (const url of files) await cache.put(url, (await caches.match(url)) ?? (await fetchOrThrow(url)));
   await cache.addAll(catalogs.map((url) => new Request(url, { cache: 'no-cache' })));
   const windows = await clients.matchAll({ type: 'window', includeUncontrolled: true });
   const pages = new Set([registration.scope, ...windows.map((client) => stripQueryAndFragment(client.url))]);

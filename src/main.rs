@@ -25,6 +25,9 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 
 fn main() {
     visit::restart_on_panic();
+    faultline_chunk::on_miss(|name| {
+        leptos::logging::warn!("the chunk {name} was used before it was fetched")
+    });
     if worker::is_worker() {
         return worker::serve();
     }

@@ -55,7 +55,9 @@ async fn fetch(page: Page, name: String, argument: JsValue) -> Result<Call, Fetc
     };
     let call = call.await?;
     // A script isn't limited to what the current step allows.
-    fetch_all(&faultline_player::common_chunks()).await?;
+    if matches!(name.as_str(), "load" | "act" | "export") {
+        fetch_all(&faultline_player::common_chunks()).await?;
+    }
     Ok(call)
 }
 

@@ -17,10 +17,11 @@ fn chunks(lesson: &Lesson, part: LessonPart) -> Vec<&'static Chunk> {
     let mut chunks = faultline_player::chunks_for(lesson, part);
     for step in lesson.steps_in(part) {
         chunks.extend(step::view_chunks(step));
-        // These panes can load themselves, but the step would jump when they arrived.
-        chunks.extend(step.chart.is_some().then_some(prerender::FIGURES.chunk()));
+        // This pane and the figures can load themselves, but the step would jump when they arrived.
         chunks.extend(step.design.is_some().then_some(code! { gremlin: fn() = || {} }.chunk()));
     }
+    let needs_figures = if let LessonPart::Step(step) = part { lesson.needs_figures(step) } else { true };
+    chunks.extend(needs_figures.then_some(prerender::FIGURES.chunk()));
     chunks
 }
 

@@ -4,10 +4,6 @@
 //! field-name matching and error formatting out of the main bundle. As a result, any field that may be
 //! missing needs `#[serde(default)]`, even an `Option`. For handwritten JSON, use `serde_wasm_bindgen`,
 //! which reports useful errors.
-//!
-//! An error is thrown as a JavaScript exception. The error type then has no values, so the compiler removes the
-//! code that would check each field and drop the earlier ones. In return, invalid input leaks what was read
-//! before it, and a type can't recover from an error, as `#[serde(untagged)]` does.
 
 use std::cell::RefCell;
 use std::{fmt, vec};
@@ -15,36 +11,21 @@ use std::{fmt, vec};
 use faultline_model::SortedMap;
 use js_sys::{Array, Object, Reflect};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, IntoDeserializer, Visitor};
-use wasm_bindgen::prelude::*;
-
-#[wasm_bindgen]
-extern "C" {
-    /// Calls `action`, and returns the exception that it throws, if any.
-    #[wasm_bindgen(catch, js_namespace = Reflect, js_name = apply)]
-    fn try_call(action: &mut dyn FnMut(), this: &JsValue, arguments: &Array) -> Result<(), JsValue>;
-}
+use wasm_bindgen::{JsCast, JsValue};
 
 /// Deserializes `value`. Returns `None` if it is not a valid `T`.
 pub fn from_value<T: DeserializeOwned>(value: &JsValue) -> Option<T> {
-    let mut result = None;
-    try_call(&mut || result = T::deserialize(Json(value.clone())).ok(), &JsValue::NULL, &Array::new())
-        .ok()?;
-    result
-}
-
-/// Abandons the input, so that [`from_value`] returns `None`.
-fn invalid() -> InvalidJson {
-    wasm_bindgen::throw_val(JsError::new("invalid JSON").into())
+    T::deserialize(Json(value.clone())).ok()
 }
 
 #[derive(Debug)]
-enum InvalidJson {}
+struct InvalidJson;
 
 type JsonResult<T> = Result<T, InvalidJson>;
 
 impl fmt::Display for InvalidJson {
-    fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {}
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("invalid JSON")
     }
 }
 
@@ -52,7 +33,7 @@ impl std::error::Error for InvalidJson {}
 
 impl de::Error for InvalidJson {
     fn custom<T>(_: T) -> InvalidJson {
-        invalid()
+        InvalidJson
     }
 }
 
@@ -65,16 +46,16 @@ impl Json {
     fn integer(self) -> JsonResult<i64> {
         let is_safe_integer =
             |number: &f64| number.fract() == 0.0 && number.abs() <= js_sys::Number::MAX_SAFE_INTEGER;
-        self.0.as_f64().filter(is_safe_integer).map(|number| number as i64).ok_or_else(invalid)
+        self.0.as_f64().filter(is_safe_integer).map(|number| number as i64).ok_or(InvalidJson)
     }
 
     fn items(self) -> JsonResult<Items> {
-        Ok(Items(self.0.dyn_ref::<Array>().ok_or_else(invalid)?.to_vec().into_iter()))
+        Ok(Items(self.0.dyn_ref::<Array>().ok_or(InvalidJson)?.to_vec().into_iter()))
     }
 
     /// Returns an object's keys and values, interleaved.
     fn entries(self) -> JsonResult<Items> {
-        let object = Object::try_from(&self.0).ok_or_else(invalid)?;
+        let object = Object::try_from(&self.0).ok_or(InvalidJson)?;
         Json(Object::entries(object).flat(1).into()).items()
     }
 
@@ -83,8 +64,7 @@ impl Json {
             /// Each list of names as JavaScript strings, which are slow to create.
             static KEYS: RefCell<SortedMap<*const [&'static str], Vec<JsValue>>> = const { RefCell::new(SortedMap::new()) };
         }
-        // Throwing while `KEYS` is borrowed would leave it so.
-        let object: &Object = Object::try_from(&self.0).ok_or_else(invalid)?;
+        let object: &Object = Object::try_from(&self.0).ok_or(InvalidJson)?;
         let values: Vec<JsValue> = KEYS.with_borrow_mut(|keys| {
             let keys = keys.entry(names).or_insert_with(|| names.iter().map(|&name| name.into()).collect());
             keys.iter().map(|key| Reflect::get(object, key).unwrap_or_default()).collect()
@@ -95,8 +75,8 @@ impl Json {
     /// Reads an enum variant encoded as `"name"` or `{"name": content}`.
     fn variant(self, names: &[&str]) -> JsonResult<Variant> {
         let mut parts = if self.0.is_string() { vec![self.0].into_iter() } else { self.entries()?.0 };
-        let name = parts.next().and_then(|name| name.as_string()).ok_or_else(invalid)?;
-        let index = names.iter().position(|known| *known == name).ok_or_else(invalid)?;
+        let name = parts.next().and_then(|name| name.as_string()).ok_or(InvalidJson)?;
+        let index = names.iter().position(|known| *known == name).ok_or(InvalidJson)?;
         Ok(Variant(index as u64, Json(parts.next().unwrap_or_default())))
     }
 }
@@ -114,11 +94,11 @@ impl<'de> de::Deserializer<'de> for Json {
     type Error = InvalidJson;
 
     deserialize_methods! {
-        deserialize_bool => visit_bool(|json: Json| json.0.as_bool().ok_or_else(invalid));
+        deserialize_bool => visit_bool(|json: Json| json.0.as_bool().ok_or(InvalidJson));
         deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 => visit_i64(Json::integer);
         deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 => visit_i64(Json::integer);
-        deserialize_f32 deserialize_f64 => visit_f64(|json: Json| json.0.as_f64().ok_or_else(invalid));
-        deserialize_str deserialize_string => visit_string(|json: Json| json.0.as_string().ok_or_else(invalid));
+        deserialize_f32 deserialize_f64 => visit_f64(|json: Json| json.0.as_f64().ok_or(InvalidJson));
+        deserialize_str deserialize_string => visit_string(|json: Json| json.0.as_string().ok_or(InvalidJson));
         deserialize_seq => visit_seq(Json::items);
         deserialize_map => visit_map(Json::entries);
     }
@@ -181,7 +161,7 @@ impl<'de> de::MapAccess<'de> for Items {
     }
 
     fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> JsonResult<S::Value> {
-        seed.deserialize(self.next().ok_or_else(invalid)?)
+        seed.deserialize(self.next().ok_or(InvalidJson)?)
     }
 }
 

@@ -25,6 +25,11 @@ impl SwipeRecorder {
         on_window(ev::pointermove, move |event| this.record(event, |swipe, event| swipe.moves.push(event)));
         on_window(ev::pointerup, move |event| this.record(event, |swipe, event| swipe.release = Some(event)));
         on_window(ev::pointercancel, move |_| this.discard());
+        // After Reset or an answer, say, the swipe would cut another run than the one that it was aimed at.
+        on_window(ev::keydown, move |_| this.discard());
+        on_window(ev::pointerdown, move |event| {
+            this.swipe.update_value(|swipe| _ = swipe.take_if(|it| it.press != event))
+        });
         let lesson = use_current_lesson();
         let screen = Memo::new(move |_| lesson.screen());
         effect(move |_| {
@@ -45,7 +50,9 @@ impl SwipeRecorder {
 
     fn record(self, event: PointerEvent, add: fn(&mut Swipe, PointerEvent)) {
         self.swipe.update_value(|swipe| {
-            if let Some(swipe @ Swipe { release: None, .. }) = swipe {
+            if let Some(swipe @ Swipe { release: None, .. }) = swipe
+                && swipe.press.pointer_id() == event.pointer_id()
+            {
                 add(swipe, event);
             }
         });

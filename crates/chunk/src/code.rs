@@ -41,12 +41,34 @@ impl Chunk {
         })
     }
 
+    /// Like [`Chunk::table`], for a caller that counts on it.
+    fn expect_table(&self) -> Result<Table, FetchError> {
+        self.table()
+            .ok_or(FetchError)
+            .inspect_err(|_| ON_MISS.get().iter().for_each(|report| report(self.name)))
+    }
+
     fn table(&self) -> Option<Table> {
         self.table.get().copied().or_else(|| {
             let table = now_or_never(async { (self.load)().await })?.ok()?;
             Some(*self.table.get_or_init(|| table))
         })
     }
+}
+
+/// Two tables in one file are different chunks, because each has to be fetched.
+impl PartialEq for Chunk {
+    fn eq(&self, other: &Chunk) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+static ON_MISS: OnceLock<fn(&str)> = OnceLock::new();
+
+/// Sets the function that is told the name of each chunk whose code is asked for before it has been fetched. Most callers
+/// carry on without that code, so the mistake would otherwise go unnoticed.
+pub fn on_miss(report: fn(&str)) {
+    ON_MISS.get_or_init(|| report);
 }
 
 /// A table of entry points, of type `T`, whose code is in a chunk. Declare one with [`code!`](crate::code).
@@ -68,11 +90,11 @@ impl<T: Any> Code<T> {
     }
 
     /// Returns the entry points. In a split build, this fails until the chunk has been fetched.
-    pub fn get(&self) -> Result<&'static T, FetchError> {
+    pub fn get(&'static self) -> Result<&'static T, FetchError> {
         if cfg!(not(target_family = "wasm")) {
-            record_use(self.chunk.name);
+            record_use(&self.chunk);
         }
-        self.chunk.table().and_then(|table| (table as &dyn Any).downcast_ref()).ok_or(FetchError)
+        (self.chunk.expect_table()? as &dyn Any).downcast_ref().ok_or(FetchError)
     }
 }
 
@@ -138,19 +160,19 @@ pub fn fetch_all(chunks: &[&'static Chunk]) -> ChunkFuture<()> {
 }
 
 thread_local! {
-    /// The names for [`chunks_used_by`], while it runs.
-    static USED: RefCell<Option<Vec<&'static str>>> = const { RefCell::new(None) };
+    /// The chunks for [`chunks_used_by`], while it runs.
+    static USED: RefCell<Option<Vec<&'static Chunk>>> = const { RefCell::new(None) };
 }
 
-fn record_use(name: &'static str) {
+fn record_use(chunk: &'static Chunk) {
     USED.with_borrow_mut(|used| {
-        used.iter_mut().filter(|it| !it.contains(&name)).for_each(|it| it.push(name))
+        used.iter_mut().filter(|it| !it.contains(&chunk)).for_each(|it| it.push(chunk))
     });
 }
 
-/// Returns the names of the chunks whose [`Code`] `action` asks for on this thread, so that a native test can check that
+/// Returns the chunks whose [`Code`] `action` asks for on this thread, so that a native test can check that
 /// a page would have fetched them.
-pub fn chunks_used_by(action: impl FnOnce()) -> Vec<&'static str> {
+pub fn chunks_used_by(action: impl FnOnce()) -> Vec<&'static Chunk> {
     USED.set(Some(vec![]));
     action();
     USED.take().unwrap_or_default()
@@ -165,7 +187,7 @@ mod tests {
     #[test]
     fn unsplit_code_needs_no_fetch_and_its_use_is_recorded() {
         let double = || assert_eq!(DOUBLE.get().unwrap()(21), 42);
-        assert_eq!(chunks_used_by(|| (0..2).for_each(|_| double())), ["math"]);
+        assert_eq!(chunks_used_by(|| (0..2).for_each(|_| double())), [DOUBLE.chunk()]);
         assert!(chunks_used_by(|| assert!(DOUBLE.chunk().is_loaded())).is_empty());
     }
 

@@ -18,7 +18,7 @@ use std::task::{Context, Poll, Waker};
 #[doc(hidden)]
 pub use wasm_split_helpers as helpers;
 
-pub use self::code::{Chunk, Code, Table, chunks_used_by, fetch_all};
+pub use self::code::{Chunk, Code, Table, chunks_used_by, fetch_all, on_miss};
 
 /// An error from fetching a chunk, typically because the network is down or the site was redeployed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -294,12 +294,11 @@ pub enum LessonPart {
 }
 
 impl Lesson {
-    /// Returns `true` if the first step needs the `figures` chunk, which draws charts, partitions and
-    /// clusters of more than 60 nodes.
-    pub fn starts_with_figures(&self) -> bool {
-        let Some(step) = self.steps.first() else { return false };
-        let has_partition = step.stage.as_ref().is_some_and(|stage| stage.before.contains("partition"));
-        step.chart.is_some() || has_partition || self.scenario(&self.settings_at(0)).nodes > 60
+    /// Returns `true` if a step needs the page's `figures` chunk, which draws charts and the messages of a large cluster.
+    pub fn needs_figures(&self, step: usize) -> bool {
+        const MAX_SMALL_CLUSTER: u16 = 60;
+        let is_large = || self.scenario(&self.settings_at(step)).nodes > MAX_SMALL_CLUSTER;
+        self.steps.get(step).is_some_and(|it| it.chart.is_some() || is_large())
     }
 
     /// The maximum number of events in a scripted run. Most have a few hundred, but large clusters need far

@@ -77,13 +77,14 @@ fn startup_chunks(page: &Page) -> Vec<String> {
     names.extend(page.protocol.as_deref());
     names.extend(["extras", "panes"].into_iter().filter(|_| section == "sandbox"));
     names.extend((section == "embed").then_some("api"));
-    let loads_by_step = matches!(section, "lesson" | "puzzles") || section == "embed" && lesson.is_some();
+    let loads_by_step = section == "lesson" || section == "embed" && lesson.is_some();
     if !loads_by_step {
         names.extend(common_chunks().iter().map(|chunk| chunk.name()));
     }
     if let Some(lesson) = &lesson {
-        names.extend(chunks_for(lesson, LessonPart::Step(0)).iter().map(|chunk| chunk.name()));
-        names.extend(lesson.starts_with_figures().then_some("figures"));
+        let part = if loads_by_step { LessonPart::Step(0) } else { LessonPart::Steps };
+        names.extend(chunks_for(lesson, part).iter().map(|chunk| chunk.name()));
+        names.extend((!loads_by_step || lesson.needs_figures(0)).then_some("figures"));
         let first = lesson.steps.first();
         names.extend(first.is_some_and(|step| step.order.is_some()).then_some("order"));
         names.extend(first.is_some_and(|step| step.design.is_some()).then_some("gremlin"));

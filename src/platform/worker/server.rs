@@ -1,6 +1,6 @@
 //! The worker's side of the message protocol, which runs jobs and reports their progress.
 
-use faultline_chunk::{chunk, fetch_all};
+use faultline_chunk::chunk;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
@@ -28,8 +28,7 @@ pub fn serve() {
             &js_sys::global().unchecked_into::<DedicatedWorkerGlobalScope>().name(),
         )
         .await;
-        let common = fetch_all(&faultline_player::common_chunks()).await;
-        match common.and(load_server().await) {
+        match load_server().await {
             Ok(serve) => serve(),
             Err(error) => post_failure(&error.to_string()),
         }

@@ -19,11 +19,10 @@ const UNREGISTER_SCRIPT: &str = "addEventListener('install', () => skipWaiting()
     addEventListener('activate', (event) => event.waitUntil(registration.unregister()));\n";
 
 /// Returns the start-script snippet that registers the service worker. It waits a few seconds so as not to
-/// compete with the page's own downloads, and skips iframes, where storage may be blocked. The worker downloads
-/// the whole app, so it also skips browsers that ask to save data.
+/// compete with the page's own downloads, and skips iframes, where storage may be blocked.
 pub fn registration() -> String {
     format!(
-        "if (globalThis.document && top === window && navigator.serviceWorker && !navigator.connection?.saveData) \
+        "if (globalThis.document && top === window && navigator.serviceWorker) \
          setTimeout(() => navigator.serviceWorker.register(\"{FILE_NAME}\").catch(() => {{}}), 4000);\n"
     )
 }

@@ -9,7 +9,7 @@ use crate::{fixtures, phone};
 fn chunks_after(change: impl FnOnce(&mut Scene)) -> Vec<&'static str> {
     let (staging, mut scene) = fixtures::pair();
     change(&mut scene);
-    chunks_used_by(|| _ = staging.still(&scene, phone()))
+    chunks_used_by(|| _ = staging.still(&scene, phone())).iter().map(|chunk| chunk.name()).collect()
 }
 
 #[test]

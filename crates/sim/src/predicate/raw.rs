@@ -3,11 +3,8 @@
 //! Serde's errors for untagged enums ("data did not match any variant") don't help lesson authors, so the
 //! map is deserialized as is and then converted to a [`Predicate`] with specific error messages.
 
-use std::fmt;
-
 use faultline_model::Time;
-use serde::de::{Error, Visitor};
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 use super::error::KIND_KEYS;
 use super::{CompareOp, CountRange, Predicate, PredicateError};
@@ -88,7 +85,7 @@ pub(super) struct RawPredicate {
 }
 
 /// A YAML scalar, compared as text.
-#[derive(Clone, Serialize, schemars::JsonSchema)]
+#[derive(Clone, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(untagged)]
 enum Scalar {
     Flag(bool),
@@ -103,35 +100,6 @@ impl Scalar {
             Scalar::Int(number) => number.to_string(),
             Scalar::Text(text) => text,
         }
-    }
-}
-
-// The derived code would try each variant in turn, but the web app's deserializer stops at the first error.
-impl<'de> Deserialize<'de> for Scalar {
-    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Scalar, D::Error> {
-        input.deserialize_any(ScalarVisitor)
-    }
-}
-
-struct ScalarVisitor;
-
-impl Visitor<'_> for ScalarVisitor {
-    type Value = Scalar;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a boolean, an integer or text")
-    }
-    fn visit_bool<E>(self, flag: bool) -> Result<Scalar, E> {
-        Ok(Scalar::Flag(flag))
-    }
-    fn visit_i64<E>(self, number: i64) -> Result<Scalar, E> {
-        Ok(Scalar::Int(number))
-    }
-    fn visit_u64<E: Error>(self, number: u64) -> Result<Scalar, E> {
-        number.try_into().map(Scalar::Int).map_err(E::custom)
-    }
-    fn visit_str<E>(self, text: &str) -> Result<Scalar, E> {
-        Ok(Scalar::Text(text.to_owned()))
     }
 }
 

@@ -36,7 +36,7 @@ fn detours(lesson: &Arc<Lesson>, step: usize) -> Vec<Still> {
 /// Plays and draws a step, and names the chunks that it uses without listing them.
 fn failure(lesson: &Lesson, step: usize) -> Option<String> {
     let lesson = Arc::new(lesson.clone());
-    let mut missing = chunks_used_by(|| {
+    let used = chunks_used_by(|| {
         let mut stills = rehearse(&lesson, step).unwrap().stills;
         stills.extend(detours(&lesson, step));
         if frames::is_staged(&lesson, step) {
@@ -45,8 +45,8 @@ fn failure(lesson: &Lesson, step: usize) -> Option<String> {
             }
         }
     });
-    let listed = listed(&lesson, step);
-    missing.retain(|name| !listed.contains(name));
+    let fetched = chunks_for(&lesson, LessonPart::Step(step));
+    let missing: Vec<_> = used.iter().filter(|it| !fetched.contains(it)).map(|it| it.name()).collect();
     (!missing.is_empty()).then(|| format!("step {} of {} also uses {missing:?}", step + 1, lesson.slug))
 }
 
