@@ -142,7 +142,7 @@ fn step_chunks(lesson: &Lesson, index: usize) -> Vec<&'static Chunk> {
 fn distinct(chunks: Vec<&'static Chunk>) -> Vec<&'static Chunk> {
     let mut distinct: Vec<&Chunk> = vec![];
     for chunk in chunks {
-        if !distinct.iter().any(|&other| std::ptr::eq(other, chunk)) {
+        if !distinct.contains(&chunk) {
             distinct.push(chunk);
         }
     }
