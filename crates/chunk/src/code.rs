@@ -118,37 +118,6 @@ macro_rules! code {
     }};
 }
 
-/// Defines an asynchronous function, named after the chunk, that returns its table.
-#[cfg(all(feature = "split", target_family = "wasm"))]
-#[doc(hidden)]
-#[macro_export]
-macro_rules! entry_point {
-    ($chunk:ident, $type:ty, $table:expr) => {
-        // As in `chunk!`, the exported name is unique.
-        #[allow(unsafe_code, improper_ctypes, improper_ctypes_definitions)]
-        fn $chunk() -> impl Future<Output = Result<$crate::Table, $crate::FetchError>> {
-            #[$crate::helpers::wasm_split($chunk, fallible, wasm_split_path = $crate::helpers)]
-            fn $chunk() -> Result<$crate::Table, $crate::FetchError> {
-                static TABLE: $type = $table;
-                Ok(&TABLE)
-            }
-            $chunk()
-        }
-    };
-}
-
-#[cfg(not(all(feature = "split", target_family = "wasm")))]
-#[doc(hidden)]
-#[macro_export]
-macro_rules! entry_point {
-    ($chunk:ident, $type:ty, $table:expr) => {
-        fn $chunk() -> impl Future<Output = Result<$crate::Table, $crate::FetchError>> {
-            static TABLE: $type = $table;
-            ::core::future::ready(Ok(&TABLE as $crate::Table))
-        }
-    };
-}
-
 /// Downloads chunks at the same time. Fails if any of them does, once the others have finished.
 pub fn fetch_all(chunks: &[&'static Chunk]) -> ChunkFuture<()> {
     let mut pending: Vec<_> = chunks.iter().map(|chunk| chunk.fetch()).collect();

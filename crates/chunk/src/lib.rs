@@ -119,6 +119,37 @@ macro_rules! chunk {
     };
 }
 
+/// For [`code!`], defines an asynchronous function that is named after the chunk and returns its table.
+#[cfg(all(feature = "split", target_family = "wasm"))]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! entry_point {
+    ($chunk:ident, $type:ty, $table:expr) => {
+        // As in `chunk!`, the exported name is unique.
+        #[allow(unsafe_code, improper_ctypes, improper_ctypes_definitions)]
+        fn $chunk() -> impl Future<Output = Result<$crate::Table, $crate::FetchError>> {
+            #[$crate::helpers::wasm_split($chunk, fallible, wasm_split_path = $crate::helpers)]
+            fn $chunk() -> Result<$crate::Table, $crate::FetchError> {
+                static TABLE: $type = $table;
+                Ok(&TABLE)
+            }
+            $chunk()
+        }
+    };
+}
+
+#[cfg(not(all(feature = "split", target_family = "wasm")))]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! entry_point {
+    ($chunk:ident, $type:ty, $table:expr) => {
+        fn $chunk() -> impl Future<Output = Result<$crate::Table, $crate::FetchError>> {
+            static TABLE: $type = $table;
+            ::core::future::ready(Ok(&TABLE as $crate::Table))
+        }
+    };
+}
+
 /// Expands to the given return type, or to `()` if it is omitted.
 #[doc(hidden)]
 #[macro_export]

@@ -31,6 +31,9 @@ const MAIN_BUNDLE: &str = "faultline-app_bg.wasm";
 /// because a separate file costs a request and compresses worse.
 const MIN_SHARED_FILE_BYTES: usize = 24_000;
 
+/// Code that this many chunks share stays in the main bundle. That's most of the protocols, so nearly every page needs it.
+const MIN_USERS_OF_MAIN_CODE: usize = 45;
+
 /// The WebAssembly features that rustc enables by default. With more, such as `--all-features`, wasm-opt
 /// emits code that browsers reject.
 const FEATURES: &[&str] = &[
@@ -90,7 +93,7 @@ fn split(wasm: &[u8], work_dir: &Path) -> Result<Chunks> {
     let first_pass = split_once(wasm, work_dir)?;
     let mut pinned = BTreeSet::new();
     for (file, users) in count_users(&first_pass) {
-        if 2 * users > first_pass.len() {
+        if users >= MIN_USERS_OF_MAIN_CODE {
             let functions = module::functions(&fs::read(work_dir.join(&file))?)?;
             pinned.extend(functions.into_iter().map(|(name, _)| name));
         }
