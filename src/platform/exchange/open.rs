@@ -247,7 +247,7 @@ mod tests {
     #[test]
     fn summary_lists_all_differences() {
         let scenario = Scenario { protocol: "raft".to_owned(), seed: 42, ..Scenario::default() };
-        let world = catalog::build(&scenario).unwrap();
+        let world = faultline_catalog::build(&scenario).unwrap();
         let mut timeline = Timeline::new(scenario, world);
         (0..30).for_each(|_| assert!(timeline.step().is_some()));
         let plain = summarize("a.json", &timeline, None, &[]);

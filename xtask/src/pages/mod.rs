@@ -36,6 +36,10 @@ use crate::shell::root;
 const CRITICAL_STYLES: &[&str] =
     &["tokens", "fonts", "lesson", "phone", "plot", "scene", "shell", "stage", "transport", "widgets"];
 
+/// The chunks that a lesson's page never loads, and that a handout therefore leaves out.
+const CHUNKS_OF_OTHER_PAGES: &[&str] =
+    &["author", "compiler", "design", "embed", "home", "homework", "lab", "trace"];
+
 /// The page generator's description of the site; see `crates/site/src/manifest.rs`.
 #[derive(Deserialize)]
 struct Manifest {
@@ -152,7 +156,7 @@ fn write_documents(
     assets::copy_script(&root().join("scripts/visit.js"), dist)?;
     // Neither the service worker nor a handout should download the lab for a lesson.
     let lab_files = own_files(chunks, &["lab"]);
-    let unused = own_files(chunks, &["lab", "homework", "design"]);
+    let unused = own_files(chunks, CHUNKS_OF_OTHER_PAGES);
     let handout = handout::write(&root().join("scripts/handout"), dist, &style, &protocols, &unused)?;
     let offer = language::write_offer(dist)?;
     let static_script = fs::read_to_string(root().join("scripts/static.js"))? + &offer;
