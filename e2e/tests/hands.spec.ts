@@ -179,10 +179,10 @@ test('in a playground, a menu has the other faults, and they count toward dares'
   };
   // A follower has two handles, so a tap can't choose between them.
   await player.tap(player.node('S2').locator('.art'));
-  await expect(player.menuItem('Set clock…')).toBeVisible();
+  await expect(player.menuItem('Clock')).toBeVisible();
   await closeMenu();
   await player.handle('link S1 to S2').press('Shift+Enter');
-  await expect(player.menuItem('Lose packets…')).toBeVisible();
+  await expect(player.menuItem('Lose packets')).toBeVisible();
   await closeMenu();
 
   // A tap would crash the leader.

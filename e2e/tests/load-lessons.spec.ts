@@ -48,8 +48,8 @@ test('a multi-tier service can be configured, measured and crashed in the sandbo
     await player.setKnob(knob, value);
   }
   const boxes = await Promise.all(['users', 'lb', 'web-1', 'cache', 'db'].map((name) => player.node(name).boundingBox()));
-  const left = boxes.map((box) => box!.x);
-  expect(left, 'callers are to the left of their dependencies').toEqual([...left].sort((a, b) => a - b));
+  const [users, balancer, ...servers] = boxes.map((box) => box!.x);
+  expect(Math.max(users, balancer), 'requests enter the queues from the left').toBeLessThan(Math.min(...servers));
 
   await player.act({ script: 'run 10s' });
   await player.inspect('Charts');

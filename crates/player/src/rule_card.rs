@@ -60,7 +60,9 @@ impl StepCard {
         if card.is_empty() || lesson.steps[step].design.is_some() {
             return None;
         }
+        // Another protocol's card has nothing to compare with, and its code may not be loaded.
         let known = (0..step)
+            .filter(|&it| lesson.protocol_at(it) == lesson.protocol_at(step))
             .flat_map(|it| lesson.word_card(&lesson.card_at(it), &lesson.settings_after(it)))
             .collect();
         let has_slider = lesson.steps[step].dial.as_ref().is_some_and(|dial| !dial.buttons);

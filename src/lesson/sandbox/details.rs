@@ -6,12 +6,12 @@
 use std::rc::Rc;
 
 use faultline_catalog as catalog;
-use faultline_chunk::chunk;
+use faultline_chunk::{chunk, fetch_all};
 use faultline_course::runs::run_script;
 use faultline_course::{Lesson, LessonPart};
-use faultline_player::RunId;
 use faultline_player::runner::{Phase, Screen};
 use faultline_player::sandbox::of_step;
+use faultline_player::{RunId, common_chunks};
 use faultline_sim::Timeline;
 
 use super::{Definition, Sandbox};
@@ -41,6 +41,8 @@ pub struct SuspendedStep {
 impl SuspendedStep {
     async fn prepare(self) -> Result<LazyPane, String> {
         prerender::resume_downloads();
+        // Deriving the playground lays out its picture, with the tools.
+        fetch_all(&common_chunks()).await.map_err(|error| error.to_string())?;
         let playground = untrack(|| self.player.run.with_timeline(|run| self.playground_for(run)));
         let playground = playground.ok_or(tr!("no run is loaded yet"))?;
         fetch_code(&playground, LessonPart::Steps).await?;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use faultline_chunk::chunks_used_by;
 use faultline_course::{Lesson, LessonPart, content};
 use faultline_player::rehearsal::{Driver, Still, rehearse};
+use faultline_player::rule_card::StepCard;
 use faultline_player::{AttemptInput, QuestionInput, chunks_for};
 use faultline_scene::Window;
 use faultline_verify::{frames, pictures};
@@ -37,6 +38,7 @@ fn detours(lesson: &Arc<Lesson>, step: usize) -> Vec<Still> {
 fn failure(lesson: &Lesson, step: usize) -> Option<String> {
     let lesson = Arc::new(lesson.clone());
     let used = chunks_used_by(|| {
+        StepCard::new(&lesson, step);
         let mut stills = rehearse(&lesson, step).unwrap().stills;
         stills.extend(detours(&lesson, step));
         if frames::is_staged(&lesson, step) {
