@@ -61,7 +61,7 @@ fn opening_part(lesson: &Lesson, screen: Option<Screen>) -> LessonPart {
     }
 }
 
-/// Returns the part for a step. An index past the end stands for the summary, which draws on every step.
+/// Returns the part for a step. An index past the end selects the summary, which draws on every step.
 fn step_part(step: usize, step_count: usize) -> LessonPart {
     if step < step_count { LessonPart::Step(step) } else { LessonPart::Steps }
 }

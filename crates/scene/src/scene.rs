@@ -206,7 +206,7 @@ pub struct Node {
 pub struct Timer {
     /// The kind of timer, such as "election". May be empty.
     pub label: String,
-    /// The true time that the whole ring stands for. It changes with the clock's rate, so that the ring doesn't jump.
+    /// The true duration of the whole ring. It changes with the clock's rate, so that the ring doesn't jump.
     pub length: Duration,
     /// The true time at which it runs out.
     pub until: Time,
