@@ -41,6 +41,11 @@ impl Hazard {
         }
     }
 
+    /// Returns the hazards that a run has from the start, because of its traitors.
+    pub fn of_cast(cast: &Cast) -> Vec<Hazard> {
+        failed_shares(cast, |_| false)
+    }
+
     pub(super) fn parse(text: &str) -> Hazard {
         match text.split_once(' ').unwrap_or((text, "")) {
             ("loss", "") => Hazard::Loss,
@@ -165,11 +170,15 @@ impl FaultHistory {
         if self.lacks_majority(node, 1, cast) {
             hazards.push(Hazard::MajorityDown);
         }
-        let servers = || ["server", "replica", "traitor"].into_iter().flat_map(|role| cast.of_role(role));
-        let has_failed =
-            |id: &NodeId| *id == node || self.crashed.contains(id) || cast.role(*id) == "traitor";
-        let (failed, total) = (servers().filter(has_failed).count(), servers().count());
-        hazards.extend((1..=3).filter(|one_in| one_in * failed >= total).map(Hazard::FailedOneIn));
+        hazards.extend(failed_shares(cast, |id| id == node || self.crashed.contains(&id)));
         hazards
     }
+}
+
+/// Returns a [`Hazard::FailedOneIn`] for each share that the traitors and the crashed servers reach together.
+fn failed_shares(cast: &Cast, has_crashed: impl Fn(NodeId) -> bool) -> Vec<Hazard> {
+    let servers = || ["server", "replica", "traitor"].into_iter().flat_map(|role| cast.of_role(role));
+    let has_failed = |id: &NodeId| has_crashed(*id) || cast.role(*id) == "traitor";
+    let (failed, total) = (servers().filter(has_failed).count(), servers().count());
+    (1..=3).filter(|one_in| failed > 0 && one_in * failed >= total).map(Hazard::FailedOneIn).collect()
 }

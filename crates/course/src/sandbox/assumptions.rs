@@ -131,7 +131,7 @@ fn describe(hazard: &Hazard) -> Option<&'static str> {
         Hazard::MajorityDown => "Broken assumption: a majority of the servers stays up.",
         Hazard::FailedOneIn(1) => "Broken assumption: at least one server never fails.",
         Hazard::FailedOneIn(2) => "Broken assumption: fewer than half of the servers fail.",
-        Hazard::FailedOneIn(_) => "Broken assumption: fewer than a third of the servers fail.",
+        Hazard::FailedOneIn(_) => "Broken assumption: fewer than a third of the servers crash or lie.",
         Hazard::Restart => "Broken assumption: a crashed machine stays down.",
         Hazard::DiskLossOf(_) => "Broken assumption: {name} keeps what it has saved to disk.",
         Hazard::Byzantine => "Broken assumption: no machine lies.",

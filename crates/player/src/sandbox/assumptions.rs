@@ -48,7 +48,8 @@ fn faults(sandbox: &Sandbox, timeline: &Timeline) -> Vec<(Hazard, String)> {
     let skipped =
         if sandbox.situation_of(scenario).is_some_and(has_default_setup) { sandbox.setup_length } else { 0 };
     let settings = scenario.overrides.iter().filter_map(|(knob, value)| Hazard::of_network(knob, value));
-    let mut faults: Vec<_> = settings.map(|hazard| (hazard, String::new())).collect();
+    let initial = settings.chain(Hazard::of_cast(world.cast()));
+    let mut faults: Vec<_> = initial.map(|hazard| (hazard, String::new())).collect();
     let mut history = FaultHistory::default();
     let past = timeline.past_interventions().iter().skip(skipped);
     for action in past.map(|it| &it.action).filter(|action| !is_harmless(action)) {
