@@ -17,7 +17,7 @@ use std::sync::OnceLock;
 use faultline_chunk::{Chunk, Code, code, fetch_all};
 use faultline_model::{Cast, KnobError, Metadata, ProtocolDisplay};
 use faultline_sim::{AnyWorld, World};
-use faultline_sim::{Scenario, Setup};
+use faultline_sim::{Run, Scenario, Setup};
 
 pub use info::{KnobInfo, OperationInfo, PropertyInfo, ProtocolInfo, RuleInfo};
 
@@ -46,12 +46,7 @@ faultline_protocols::every_protocol!(catalog);
 /// The protocol added by [`register`].
 static REGISTERED: OnceLock<Entry> = OnceLock::new();
 
-/// The maximum number of servers in a run.
-pub const MAX_NODES: u16 = 1_024;
-
-/// The protocols in which every server sends to every other. A single round among hundreds of them would freeze the page.
-const ALL_TO_ALL: [&str; 7] =
-    ["ben-or", "causal-broadcast", "nakamoto", "oral-messages", "pbft", "snapshot", "zookeeper"];
+/// The maximum number of servers that all send to each other. A single round among hundreds would freeze the page.
 const MAX_ALL_TO_ALL_NODES: u16 = 25;
 
 /// A protocol in the catalog.
@@ -76,6 +71,7 @@ enum Source {
 #[derive(Debug)]
 struct ProtocolFns {
     metadata: &'static Metadata,
+    max_nodes: u16,
     cast: fn(&Scenario) -> Result<Cast, KnobError>,
     build: fn(&Scenario) -> Result<Box<dyn AnyWorld>, KnobError>,
     describe: fn(&[(String, String)]) -> ProtocolInfo,
@@ -155,13 +151,13 @@ pub fn cast(scenario: &Scenario) -> Result<Cast, ScenarioError> {
 }
 
 /// Returns the maximum number of servers in a run of a protocol.
-pub fn max_nodes(slug: &str) -> u16 {
-    if ALL_TO_ALL.contains(&slug) { MAX_ALL_TO_ALL_NODES } else { MAX_NODES }
+pub fn max_nodes(slug: &str) -> Result<u16, ScenarioError> {
+    Ok(find(slug)?.functions()?.max_nodes)
 }
 
 fn functions_for(scenario: &Scenario) -> Result<&'static ProtocolFns, ScenarioError> {
     let functions = find(&scenario.protocol)?.functions()?;
-    let (nodes, max) = (scenario.nodes, max_nodes(&scenario.protocol));
+    let (nodes, max) = (scenario.nodes, functions.max_nodes);
     if nodes > max { Err(ScenarioError::TooManyNodes { nodes, max }) } else { Ok(functions) }
 }
 
@@ -187,6 +183,7 @@ const fn entry<P: ProtocolDisplay>(source: Source) -> Entry {
 const fn functions<P: ProtocolDisplay>() -> ProtocolFns {
     ProtocolFns {
         metadata: &P::METADATA,
+        max_nodes: if P::IS_ALL_TO_ALL { MAX_ALL_TO_ALL_NODES } else { Run::MAX_NODES },
         cast: |scenario| Ok(setup::<P>(scenario)?.cast),
         build: |scenario| Ok(Box::new(World::new(setup::<P>(scenario)?))),
         describe: info::describe::<P>,

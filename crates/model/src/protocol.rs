@@ -44,6 +44,10 @@ pub trait Protocol: Clone + Debug + Hash + Serialize + 'static {
     /// The protocol's name, source and rules.
     const METADATA: Metadata;
 
+    /// Whether every server sends to every other. A round then takes a quadratic number of messages or more, so runs
+    /// are limited to fewer servers.
+    const IS_ALL_TO_ALL: bool = false;
+
     /// The names of the knobs that may change during a run. Handlers must read them afresh at each event, and
     /// neither the cast nor any stored state may depend on them.
     const LIVE_KNOBS: &'static [&'static str] = &[];

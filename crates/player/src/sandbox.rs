@@ -25,7 +25,7 @@ pub fn default_scenario(info: &ProtocolInfo) -> Scenario {
 /// Returns the largest number of servers that Settings accepts for a protocol.
 pub fn max_servers(protocol: &str) -> u16 {
     const MAX_ON_STAGE: u16 = 200;
-    catalog::max_nodes(protocol).min(MAX_ON_STAGE)
+    catalog::max_nodes(protocol).map_or(MAX_ON_STAGE, |max| max.min(MAX_ON_STAGE))
 }
 
 /// Returns the playground in which to play `scenario`.

@@ -226,6 +226,8 @@ impl Protocol for Process {
         rules: RULES,
     };
 
+    const IS_ALL_TO_ALL: bool = true;
+
     const LIVE_KNOBS: &'static [&'static str] = &["coin"];
 
     fn cast(_: &Knobs, servers: usize) -> Cast {

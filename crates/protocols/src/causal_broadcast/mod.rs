@@ -126,6 +126,8 @@ impl Protocol for CausalBroadcast {
         rules: RULES,
     };
 
+    const IS_ALL_TO_ALL: bool = true;
+
     const LIVE_KNOBS: &'static [&'static str] = &["delivery"];
 
     fn cast(_: &Knobs, processes: usize) -> Cast {

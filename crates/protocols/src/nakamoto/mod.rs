@@ -191,6 +191,8 @@ impl Protocol for Nakamoto {
         rules: RULES,
     };
 
+    const IS_ALL_TO_ALL: bool = true;
+
     const LIVE_KNOBS: &'static [&'static str] = &["confirmations", "attacker-share"];
 
     fn cast(_: &Knobs, miners: usize) -> Cast {

@@ -160,6 +160,8 @@ impl Protocol for General {
         rules: RULES,
     };
 
+    const IS_ALL_TO_ALL: bool = true;
+
     const SEARCH_HINTS: SearchHints<General> = SearchHints {
         is_obsolete: Some(|Msg::Order { path, .. }, _, to, node| match node(to) {
             General::Lieutenant(lieutenant) => lieutenant.heard.contains_key(path),

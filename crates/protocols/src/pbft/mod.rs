@@ -193,6 +193,8 @@ impl Protocol for Pbft {
         rules: RULES,
     };
 
+    const IS_ALL_TO_ALL: bool = true;
+
     const LIVE_KNOBS: &'static [&'static str] = &["quorum", "matching-replies"];
 
     const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<Self>] = &[ByzantineBehavior {

@@ -169,6 +169,8 @@ impl Protocol for Snapshot {
         rules: RULES,
     };
 
+    const IS_ALL_TO_ALL: bool = true;
+
     const LIVE_KNOBS: &'static [&'static str] = &["markers"];
 
     fn cast(knobs: &Knobs, processes: usize) -> Cast {

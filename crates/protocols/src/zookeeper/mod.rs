@@ -256,6 +256,8 @@ impl Protocol for ZooKeeper {
         rules: RULES,
     };
 
+    const IS_ALL_TO_ALL: bool = true;
+
     const SEARCH_HINTS: SearchHints<ZooKeeper> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
