@@ -2,6 +2,7 @@
 
 use faultline_course::{Arrangement, Lesson};
 use faultline_model::Cast;
+use faultline_sim::Predicate;
 
 /// Rewrites the names of nodes in `lesson`, which was written for the cast `old`.
 pub(super) fn recast(lesson: &mut Lesson, old: &Cast, new: &Cast) {
@@ -29,13 +30,25 @@ pub(super) fn recast(lesson: &mut Lesson, old: &Cast, new: &Cast) {
     rules.hidden.iter_mut().for_each(|(key, _)| rename(key));
     rules.requests.iter_mut().flat_map(|it| [&mut it.by, &mut it.at, &mut it.run]).for_each(rename);
     let is_gone = |word: &str| old.find(word).is_some() && new.find(word).is_none();
-    if old.iter().any(|(_, it)| is_gone(&it.name) && counterpart(&it.name).is_some()) {
-        // A condition on a node that has been renamed would never hold.
-        rules.requests.iter_mut().for_each(|request| request.when = None);
+    // A condition on a node that has been renamed would never hold.
+    let is_renamed = |name: &String| is_gone(name) && counterpart(name).is_some();
+    for request in &mut rules.requests {
+        request.when.take_if(|when| nodes_in(when).into_iter().any(is_renamed));
     }
     let can_run = |script: &str| !script.split(|c: char| !c.is_alphanumeric()).any(is_gone);
     rules.requests.retain(|request| can_run(&request.run));
     playground.controls.retain(|it| can_run(&it.run) && it.values.iter().all(|value| can_run(&value.value)));
+}
+
+/// Returns the names in a predicate that may refer to nodes.
+fn nodes_in(predicate: &Predicate) -> Vec<&String> {
+    match predicate {
+        Predicate::Field { node, value, .. } => vec![node, value],
+        Predicate::Operation { process, .. } => process.iter().collect(),
+        Predicate::InFlight { from, to, .. } => from.iter().chain(to).collect(),
+        Predicate::Cut(ends) => ends.iter().collect(),
+        _ => predicate.parts().iter().flat_map(nodes_in).collect(),
+    }
 }
 
 /// Shows the clients that a lesson leaves out, unless another node's screen represents them.

@@ -244,6 +244,14 @@ fn a_run_without_the_lessons_names_keeps_its_screens_and_requests() {
     assert!(lesson.casting.part(&timeline.world().node(reader).unwrap()).screen.is_some());
 }
 
+#[test]
+fn a_run_without_the_lessons_names_offers_alternative_requests_one_at_a_time() {
+    let scenario = default_scenario(&catalog::describe("cache-aside").unwrap());
+    let (lesson, timeline) = (adapt(load("cache-aside"), &scenario), new_timeline(scenario).unwrap());
+    let database = timeline.world().cast().find("D").unwrap();
+    assert_eq!(requests(&lesson, &timeline), [Action::Invoke(database, "write 2–0".to_owned())]);
+}
+
 fn assert_steps_open_in_the_sandbox(lesson: &Lesson) {
     for step in 0..lesson.steps.len() {
         let timeline = prepare_step(lesson, step, &Settings::default()).unwrap().timeline;
