@@ -1,5 +1,8 @@
 //! The events at which a run begins to violate a property. A violation can come and go between two frames, so they
 //! are found by replaying the run.
+//!
+//! This covers the whole branch, even during playback, so it only uses the cheap check for a safety violation. The
+//! evidence needs every verdict, so [`faultline_sim::verdict_changes`] only looks a short way back from the cursor.
 
 use faultline_sim::{Event, Replayer, Timeline, VerdictView};
 use gloo_timers::callback::Timeout;
