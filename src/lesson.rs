@@ -164,7 +164,7 @@ fn load(slug: String, step: Option<Screen>, start: Start) -> LoadingLesson {
             player.set(Some(begun.clone()));
             prerender::hand_over();
             if let Ok(player) = begun {
-                code::fetch_rest(&owner, player).await;
+                owner.with(|| code::plan_prefetch(player));
             }
         });
     });

@@ -14,7 +14,7 @@ mod transport;
 
 use std::rc::Rc;
 
-use faultline_chunk::chunk;
+use faultline_chunk::{Chunk, chunk, code, fetch_all};
 use gloo_timers::future::TimeoutFuture;
 
 use crate::platform::exchange::{Exchange, ExchangeStatusBar};
@@ -28,6 +28,7 @@ use crate::shell::sheets::load_sheet;
 pub use crate::shell::sheets::{Sheet, copy_to_clipboard};
 pub use crate::shell::snippet::{Snippet, SnippetFormat};
 pub use crate::shell::transport::CompactTransport;
+use crate::stage::InputRecorder;
 use crate::ui::widgets::{LazyPane, deferred, lazy};
 use crate::ui::*;
 use crate::workbench::history::StageOrHistory;
@@ -70,27 +71,37 @@ fn keep_presenting() {
     effect(move |_| visit::save("presenting", &mode.is_presenting()));
 }
 
-/// Prefetches the code for playing, and then the sheets and Details, so that they open without a delay.
+/// Schedules the background downloads, in the order in which the learner is likely to need them. Errors are ignored,
+/// because each chunk is requested again when it's needed.
 fn prefetch() {
     let lesson = use_current_lesson();
     leptos::task::spawn_local(async move {
         prerender::wait_for_first_run().await;
-        prerender::fetch_extras().await;
+        let _ = fetch_all(&[extra_chunks(), lesson.next_step_chunks()].concat()).await;
         let _ = lesson.fetch_code().await;
+        lesson.finish_prefetch();
         // Tests and the prerenderer wait for this.
         let _ = document().document_element().map(|root| root.set_attribute("data-loaded", ""));
         TimeoutFuture::new(1_500).await;
-        // A chunk that fails to load is retried when it is opened.
         let _ = load_sheet::fetch().await;
-        let _ = fetch_details().await;
+        let _ = DETAILS.chunk().fetch().await;
     });
 }
 
-chunk! { panes: fn fetch_details() {} }
+/// Returns the chunks that every page with a stage eventually uses.
+pub fn extra_chunks() -> Vec<&'static Chunk> {
+    vec![EXTRAS.chunk(), faultline_player::FIGURES.chunk()]
+}
+
+code! {
+    /// The code that no first run needs: keyboard shortcuts, gestures, menus and evidence.
+    extras: static EXTRAS
+}
+code! { panes: static DETAILS }
 chunk! {
-    extras: fn load_status(sheet: RwSignal<Option<Sheet>>) -> LazyPane {
+    extras: fn load_status(sheet: RwSignal<Option<Sheet>>, recorder: InputRecorder) -> LazyPane {
         Rc::new(move || {
-            keys::listen(move || {
+            keys::listen(recorder.finish(), move || {
                 sheet.update(|sheet| {
                     *sheet = if *sheet == Some(Sheet::Keys) { None } else { Some(Sheet::Keys) };
                 });
@@ -103,12 +114,13 @@ chunk! {
 /// The parts that follow a page's header: the open sheet and the status bar. It also listens for the shortcuts.
 #[component]
 pub fn Overlays(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
+    let recorder = InputRecorder::start();
     view! {
         {move || sheet.get().map(|current| {
             let close = Callback::new(move |()| sheet.set(None));
             lazy(tr!("The panel"), move || load_sheet(current, heading, close))
         })}
-        {deferred(move || load_status(sheet))}
+        {deferred(move || load_status(sheet, recorder))}
     }
 }
 

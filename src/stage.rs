@@ -8,7 +8,7 @@
 //! inspects its target. A right click, a long press and Shift+Enter always open the menu.
 
 mod context;
-mod early_swipe;
+mod early_input;
 pub mod faults;
 mod focus;
 mod gestures;
@@ -31,7 +31,7 @@ use faultline_scene::Gesture;
 use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
 
 use self::context::StageContext;
-use self::early_swipe::SwipeRecorder;
+pub use self::early_input::{EarlyInput, InputRecorder};
 pub use self::faults::Actions;
 use self::focus::event_target_of;
 use self::particles::ParticleCanvas;
@@ -46,9 +46,9 @@ use crate::ui::*;
 const DOUBLE_TAP_MS: f64 = 400.0;
 
 chunk! {
-    extras: fn load_interaction(stage: StageContext, swipes: SwipeRecorder) -> LazyPane {
+    extras: fn load_interaction(stage: StageContext, recorder: InputRecorder) -> LazyPane {
         Rc::new(move || {
-            gestures::listen(stage, swipes.finish());
+            gestures::listen(stage, recorder.finish());
             view! { <Menu open=stage.menu/> {reactions::view(stage)} }
         })
     }
@@ -74,7 +74,7 @@ pub fn Stage() -> impl IntoView {
 #[component]
 fn Field(stage: StageContext) -> impl IntoView {
     let effects = use_stage_effects();
-    let swipes = SwipeRecorder::new();
+    let recorder = InputRecorder::start();
     let last_catch = StoredValue::new(None);
     // A lesson's first step may ask for a tap, so only the menu waits for a chunk.
     let open_menu = move |target: Target| when_fetched(load_menu_opener, move |open| open(stage, target));
@@ -98,8 +98,13 @@ fn Field(stage: StageContext) -> impl IntoView {
         if stage.has_dragged.try_update_value(std::mem::take) == Some(true) && event.detail() > 0 {
             return;
         }
+        let is_early = recorder.click(&event, stage.scene.get_untracked());
         if let Some(target) = pressed.or_else(|| event_target_of(&event)) {
-            swipes.discard();
+            // A tap on a wire may be a near miss of a message, which only the code for gestures can tell.
+            if is_early && matches!(target, Target::Link(..)) && !handles::can_cut(stage) {
+                return;
+            }
+            recorder.discard();
             // The keyboard and screen readers reach each message of a stack, but a pointer only its top.
             if event.detail() > 0 && stage.stack_of(&target).is_some() {
                 open_menu(target)
@@ -107,7 +112,7 @@ fn Field(stage: StageContext) -> impl IntoView {
                 activate(target)
             }
         } else if let Some(handle) = handles::handle_of(stage, &event) {
-            swipes.discard();
+            recorder.discard();
             handles::activate(stage, &handle);
         } else if event.target() == event.current_target() && !stage.scene.get_untracked().handles.is_empty()
         {
@@ -143,7 +148,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             class:previewing=move || stage.effects.drag().is_some()
             class:zoomed=move || stage.viewport.get().is_zoomed()
             node_ref=stage.field
-            on:pointerdown=move |event| swipes.press(event)
+            on:pointerdown=move |event| recorder.press(event)
             on:click=on_click
             on:keydown=on_keydown
             on:focusin=on_focus
@@ -154,7 +159,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             <Show when=move || stage.has_had_particles.get()>
                 {deferred(move || load_canvas(stage))}
             </Show>
-            {deferred(move || load_interaction(stage, swipes))}
+            {deferred(move || load_interaction(stage, recorder))}
         </div>
     }
 }

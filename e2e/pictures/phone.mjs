@@ -1,7 +1,8 @@
 // Measures lesson load times on a slow phone (1.6 Mbit/s, 150 ms latency, 4x CPU throttling) and prints
 // medians. Needs a release build.
 // Usage: `node e2e/pictures/phone.mjs [--gzip] [--baseline folder] [--from page] [--pictures folder] [lesson...]`
-// `--baseline` measures another build in the same run. `--from` first spends a while on a page, such as `/`.
+// `--baseline` measures another build in the same run. `--from` first spends a while on a page, such as `/` or
+// the previous lesson: `--from /lesson/message-loss/ idempotency-keys`.
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { extname, join } from 'node:path';

@@ -111,11 +111,20 @@ test('API calls keep their order while their code loads', async ({ page, player 
   expect(await calls.evaluate((calls) => calls[1])).toMatchObject({ text: expect.stringContaining('S7') });
 });
 
-test('a swipe counts even if the code for gestures arrives later', async ({ page, player }) => {
-  const release = await holdRequests(page, /\/extras-[0-9a-f]+\.wasm$/);
-  await page.goto('lesson/raft-elections/?step=7');
-  await waitForStep(page, 7);
+/** The code for gestures and shortcuts. */
+const EXTRAS = /\/extras-[0-9a-f]+\.wasm$/;
+
+/** Opens a step of a lesson, and stalls `chunk` until the returned function is called. */
+async function openWithout(page: Page, chunk: RegExp, slug: string, step: number) {
+  const release = await holdRequests(page, chunk);
+  await page.goto(`lesson/${slug}/?step=${step}`);
+  await waitForStep(page, step);
   await expect(page.locator('#first, .animating, .lazy')).toHaveCount(0);
+  return release;
+}
+
+test('a swipe counts even if the code for gestures arrives later', async ({ page, player }) => {
+  const release = await openWithout(page, EXTRAS, 'raft-elections', 7);
   const [field, a, b] = await Promise.all([player.stage.locator('.picture'), player.node('S2'), player.node('S3')].map(async (it) => (await it.boundingBox())!));
   const y = (a.y + a.height / 2 + b.y + b.height / 2) / 2;
   await page.mouse.move(field.x + 4, y);
@@ -126,12 +135,59 @@ test('a swipe counts even if the code for gestures arrives later', async ({ page
   await expect(player.handle('Heal')).toBeVisible();
 });
 
+test('a repeated shortcut counts once when its code arrives', async ({ page, player }) => {
+  const release = await openWithout(page, EXTRAS, 'idempotency-keys', 3);
+  await page.keyboard.press('Shift+ArrowRight');
+  await page.keyboard.press('Shift+ArrowRight');
+  expect((await player.status()).step).toBe(3);
+  release();
+  await waitForStep(page, 4);
+  await player.ready();
+  expect((await player.status()).step).toBe(4);
+});
+
+test.describe('on a touch screen', () => {
+  test.use({ hasTouch: true });
+
+  test('a near miss counts even if the code for gestures arrives later', async ({ page, player }) => {
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    const release = await openWithout(page, EXTRAS, 'idempotency-keys', 3);
+    await player.tap(player.handle('Pay $30'));
+    await player.finishRun();
+    const request = player.handle(/^(?!Drop ).* from Phone to Bank/);
+    const miss = await request.evaluate((message) => {
+      const { x, y, width, height } = message.getBoundingClientRect();
+      const around = [...Array(12).keys()].map((hour) => (hour * Math.PI) / 6)
+        .map((angle) => ({ x: x + width / 2 + 38 * Math.sin(angle), y: y + height / 2 + 38 * Math.cos(angle) }));
+      return around.find(({ x, y }) => !document.elementFromPoint(x, y)!.closest('.handle:not([id^=link-])'))!;
+    });
+    await page.touchscreen.tap(miss.x, miss.y);
+    await player.finishRun();
+    await expect(request).toBeVisible();
+    release();
+    await expect(request).toHaveCount(0);
+  });
+});
+
+test('a hint visibly waits for its code', async ({ page, player }) => {
+  const release = await openWithout(page, /\/hands-[0-9a-f]+\.wasm$/, 'idempotency-keys', 3);
+  const pending = player.lessonButton('Loading…');
+  // The author's hints come first, and need no code.
+  while (!(await pending.isVisible())) {
+    await player.lessonButton('Hint').click();
+    await waitForRender(page);
+  }
+  release();
+  await expect(player.lesson.getByText(/^Try this: /)).toBeVisible();
+  await expect(pending).toHaveCount(0);
+});
+
 test('background chunks are retried until they load', async ({ page, player, errors }) => {
   errors.allow(/extras-|ERR_FAILED/);
-  await page.route(/\/extras-[0-9a-f]+\.wasm$/, (route) => route.abort());
+  await page.route(EXTRAS, (route) => route.abort());
   await player.openLesson('message-loss');
   await page.getByRole('button', { name: 'More', exact: true }).click();
   await expect(page.getByRole('menu')).toHaveCount(0);
-  await page.unroute(/\/extras-[0-9a-f]+\.wasm$/);
+  await page.unroute(EXTRAS);
   await expect(page.getByRole('menuitem', { name: 'Share' })).toBeVisible();
 });

@@ -1,6 +1,6 @@
-//! Downloads a lesson's code: first that of the step that it opens on, and the rest while the learner reads.
+//! Downloads the code that a lesson is waiting for. The shell prefetches the rest while the learner reads.
 
-use faultline_chunk::{Chunk, code, fetch_all};
+use faultline_chunk::{Chunk, fetch_all};
 use faultline_course::{Lesson, LessonPart};
 use faultline_player::Navigation;
 use faultline_player::runner::{LessonRunner, Screen};
@@ -14,14 +14,10 @@ use crate::ui::*;
 
 /// Returns the chunks that playing and rendering a part of a lesson needs.
 fn chunks(lesson: &Lesson, part: LessonPart) -> Vec<&'static Chunk> {
-    let mut chunks = faultline_player::chunks_for(lesson, part);
+    let mut chunks = faultline_player::page_chunks(lesson, part);
     for step in lesson.steps_in(part) {
         chunks.extend(step::view_chunks(step));
-        // This pane and the figures can load themselves, but the step would jump when they arrived.
-        chunks.extend(step.design.is_some().then_some(code! { gremlin: fn() = || {} }.chunk()));
     }
-    let needs_figures = if let LessonPart::Step(step) = part { lesson.needs_figures(step) } else { true };
-    chunks.extend(needs_figures.then_some(prerender::FIGURES.chunk()));
     chunks
 }
 
@@ -78,17 +74,16 @@ fn destination(navigation: &Navigation, from: Screen, step_count: usize) -> Opti
     Some(step_part(step, step_count))
 }
 
-/// Downloads the next step's code after the first frame, then that of the other steps, and then the next lesson.
-pub async fn fetch_rest(owner: &Owner, player: LessonPlayer) {
+/// Tells the shell which step to prefetch first, and has the next lesson follow this one's code.
+pub fn plan_prefetch(player: LessonPlayer) {
     let (lesson, step) = player.place();
-    prerender::wait_for_first_run().await;
-    for part in [step_part(step + 1, lesson.steps.len()), LessonPart::Steps] {
-        // A failed download is retried, and reported, when the learner gets there.
-        let _ = fetch_code(&lesson, part).await;
-    }
-    if collection().is_none() {
-        owner.with(|| when_fetched(end::load_prefetcher, move |prefetch| prefetch(player)));
-    }
+    let current_lesson = use_current_lesson();
+    current_lesson.set_next_step_chunks(chunks(&lesson, step_part(step + 1, lesson.steps.len())));
+    effect(move |_| {
+        if current_lesson.is_prefetched() && collection().is_none() {
+            when_fetched(end::load_prefetcher, move |prefetch| prefetch(player));
+        }
+    });
 }
 
 /// Holds a change of step back until that step's code has arrived. Meanwhile, the current step stays playable.

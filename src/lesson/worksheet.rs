@@ -3,7 +3,7 @@
 //!
 //! Until this code has loaded, `scripts/worksheet.js` prints a copy that the build rendered with it.
 
-use faultline_chunk::chunk;
+use faultline_chunk::{chunk, fetch_all};
 use faultline_course::{DesignTask, Dial, Lesson, LessonPart, Settings, Step, WordedLine};
 use faultline_player::prepare::PreparedRun;
 use faultline_player::rule_card::StepCard;
@@ -15,6 +15,7 @@ use super::player::LessonPlayer;
 use super::prose::{blocks, line};
 use super::{fetch_code, rule_card};
 use crate::session::{self, use_editor};
+use crate::shell::extra_chunks;
 use crate::ui::widgets::LazyPane;
 use crate::ui::*;
 use crate::workbench::history::load_order;
@@ -36,7 +37,7 @@ chunk! { panels: fn printer() -> Printer { lay_out } }
 
 /// Loads the code needed to lay out `lesson` synchronously. Returns `None` if a download fails.
 pub async fn load(lesson: &Lesson) -> Option<(Printer, Option<LazyPane>)> {
-    prerender::fetch_extras().await;
+    let _ = fetch_all(&extra_chunks()).await;
     fetch_code(lesson, LessonPart::Steps).await.ok()?;
     let lay_out = printer().await.ok()?;
     let has_ordering = lesson.steps.iter().any(|step| step.order.is_some());

@@ -13,6 +13,8 @@ use crate::ui::*;
 pub struct CurrentLesson {
     /// The code of all steps, on a page that starts without some of it.
     chunks: StoredValue<Vec<&'static Chunk>>,
+    next_step_chunks: StoredValue<Vec<&'static Chunk>>,
+    is_prefetched: RwSignal<bool>,
     status: RwSignal<Option<Rc<LessonStatus>>>,
 }
 
@@ -22,12 +24,35 @@ pub fn use_current_lesson() -> CurrentLesson {
 
 impl CurrentLesson {
     pub(super) fn new() -> CurrentLesson {
-        CurrentLesson { chunks: StoredValue::new(vec![]), status: RwSignal::new(None) }
+        CurrentLesson {
+            chunks: StoredValue::new(vec![]),
+            next_step_chunks: StoredValue::new(vec![]),
+            is_prefetched: RwSignal::new(false),
+            status: RwSignal::new(None),
+        }
     }
 
     /// Sets the chunks for [`CurrentLesson::fetch_code`].
     pub fn set_chunks(self, chunks: Vec<&'static Chunk>) {
         self.chunks.set_value(chunks);
+    }
+
+    /// Returns the code of the step after the one that the page opened on.
+    pub fn next_step_chunks(self) -> Vec<&'static Chunk> {
+        self.next_step_chunks.try_get_value().unwrap_or_default()
+    }
+
+    pub fn set_next_step_chunks(self, chunks: Vec<&'static Chunk>) {
+        self.next_step_chunks.set_value(chunks);
+    }
+
+    /// Returns `true` once the background download of all steps has succeeded or failed. Reactive.
+    pub fn is_prefetched(self) -> bool {
+        self.is_prefetched.get()
+    }
+
+    pub fn finish_prefetch(self) {
+        self.is_prefetched.set(true);
     }
 
     /// Downloads the code of all steps. Await this before opening a run from elsewhere, which may belong to any of them.

@@ -10,6 +10,7 @@ use crate::session::{
     Controller, CurrentRun, Navigator, Playback, RunEditor, Selection, StageSetup, StepDirection, Target,
     use_controller, use_editor, use_navigator, use_playback, use_run, use_selection, use_stage_setup,
 };
+use crate::stage::EarlyInput;
 use crate::stage::faults::{keep_focus_on_stage, parse_target_id, shortcut_action};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
@@ -36,8 +37,9 @@ pub const SHORTCUTS: [(&[&str], &str); 18] = [
     (&["?"], msg!("Show keyboard shortcuts")),
 ];
 
-/// Handles shortcuts until the current owner is cleaned up. `show_help` opens the help dialog.
-pub fn listen(show_help: impl Fn() + 'static) {
+/// Handles shortcuts, starting with `early_input`, until the current owner is cleaned up. `show_help` opens the help
+/// dialog.
+pub fn listen(early_input: Option<EarlyInput>, show_help: impl Fn() + 'static) {
     let shortcuts = Shortcuts {
         run: use_run(),
         navigator: use_navigator(),
@@ -48,7 +50,7 @@ pub fn listen(show_help: impl Fn() + 'static) {
         setup: use_stage_setup(),
         details: use_details(),
     };
-    on_window(keydown, move |event: KeyboardEvent| {
+    let on_keydown = move |event: KeyboardEvent| {
         if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
@@ -56,7 +58,14 @@ pub fn listen(show_help: impl Fn() + 'static) {
         if shortcuts.handle_key(&event, focus, &show_help) {
             event.prevent_default();
         }
-    });
+    };
+    // The stage replays the keys that were pressed on a knob.
+    if let Some(EarlyInput::Key(event)) = early_input
+        && !is_within(&event, "[role=slider]")
+    {
+        on_keydown(event);
+    }
+    on_window(keydown, on_keydown);
 }
 
 /// Calls `turn` for Page Down and Page Up, the keys that a presentation remote sends, until the current owner is
@@ -103,10 +112,7 @@ enum FocusKind {
 }
 
 fn focus_kind(event: &KeyboardEvent) -> FocusKind {
-    let Some(target) = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok()) else {
-        return FocusKind::Other;
-    };
-    let within = |selector: &str| target.closest(selector).ok().flatten().is_some();
+    let within = |selector: &str| is_within(event, selector);
     if within("input[type=range]") {
         FocusKind::Navigable
     } else if within("select, textarea, [contenteditable], input:not([type=checkbox], [type=radio])") {

@@ -11,7 +11,7 @@ use leptos::ev::{self, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use wasm_bindgen::JsCast;
 
 use super::context::StageContext;
-use super::early_swipe::Swipe;
+use super::early_input::{EarlyInput, Stroke};
 use super::focus::{event_target_of, navigate};
 use super::partition::{extend, partition_along};
 use super::viewport::Viewport;
@@ -64,13 +64,15 @@ struct Gestures {
     pointers: StoredValue<Vec<(i32, Point)>>,
 }
 
-/// Handles gestures on the stage, starting with `early_swipe`, until the current owner is cleaned up.
-pub fn listen(stage: StageContext, early_swipe: Option<Swipe>) {
+/// Handles gestures on the stage, starting with `early_input`, until the current owner is cleaned up.
+pub fn listen(stage: StageContext, early_input: Option<EarlyInput>) {
     let Some(field) = stage.field.get_untracked() else { return };
     let gestures =
         Gestures { stage, gesture: StoredValue::new(Gesture::None), pointers: StoredValue::new(vec![]) };
-    if let Some(swipe) = early_swipe {
-        gestures.replay(&swipe);
+    match early_input {
+        Some(EarlyInput::Pointer(stroke)) => gestures.replay(&stroke),
+        Some(EarlyInput::Key(event)) if is_within(&event, ".stage-field") => handle_key(stage, &event),
+        _ => {}
     }
     on_element(&field, ev::pointerdown, move |event| gestures.press(&event));
     on_element(&field, ev::pointermove, move |event| gestures.track(&event));
@@ -82,19 +84,7 @@ pub fn listen(stage: StageContext, early_swipe: Option<Swipe>) {
         }
     });
     on_element(&field, ev::wheel, move |event| gestures.wheel(&event));
-    on_element(&field, ev::keydown, move |event| {
-        let is_free =
-            !(event.default_prevented() || event.ctrl_key() || event.meta_key() || is_in_menu(&event));
-        if is_free
-            && (handles::handle_key(stage, &event)
-                || ring::handle_key(stage, &event)
-                || navigate(stage, &event)
-                || zoom(stage, &event))
-        {
-            event.prevent_default();
-            event.stop_propagation();
-        }
-    });
+    on_element(&field, ev::keydown, move |event| handle_key(stage, &event));
     on_window(ev::keydown, move |event| {
         if event.key() == "Escape" && gestures.gesture.get_value() == Gesture::Draw {
             event.prevent_default();
@@ -105,15 +95,36 @@ pub fn listen(stage: StageContext, early_swipe: Option<Swipe>) {
     });
 }
 
+fn handle_key(stage: StageContext, event: &KeyboardEvent) {
+    let is_free = !(event.default_prevented() || event.ctrl_key() || event.meta_key() || is_in_menu(event));
+    if is_free
+        && (handles::handle_key(stage, event)
+            || ring::handle_key(stage, event)
+            || navigate(stage, event)
+            || zoom(stage, event))
+    {
+        event.prevent_default();
+        event.stop_propagation();
+    }
+}
+
 impl Gestures {
-    fn replay(self, swipe: &Swipe) {
-        self.press(&swipe.press);
-        swipe.moves.iter().for_each(|event| self.track(event));
-        if let Some(event) = &swipe.release {
-            self.release(event, true);
-            // No click follows.
-            self.stage.pressed.set_value(None);
+    fn replay(self, stroke: &Stroke) {
+        self.press(&stroke.press);
+        stroke.moves.iter().for_each(|event| self.track(event));
+        let Some(release) = &stroke.release else { return };
+        self.release(release, true);
+        if let Some((click, scene)) = &stroke.click
+            && let Some(field) = self.stage.field.get_untracked()
+        {
+            // A message that was sent after the tap may be passing the same spot by now.
+            let is_new = |id: MsgId| scene.messages.iter().all(|it| it.id != id);
+            if !matches!(self.stage.pressed.get_value(), Some(Target::Msg(id)) if is_new(id)) {
+                // This only fails for an event that is already being dispatched.
+                let _ = field.dispatch_event(click);
+            }
         }
+        self.stage.pressed.set_value(None);
     }
 
     /// Returns an event's position in viewport coordinates.
@@ -390,6 +401,5 @@ fn is_touch(event: &MouseEvent) -> bool {
 }
 
 fn is_in_menu(event: &web_sys::Event) -> bool {
-    let element = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-    element.is_some_and(|element| matches!(element.closest(".menu"), Ok(Some(_))))
+    is_within(event, ".menu")
 }

@@ -25,6 +25,12 @@ pub fn find(stage: StageContext, gesture: Gesture) -> Option<Handle> {
     stage.scene.get_untracked().handles.iter().find(|handle| handle.gesture == gesture).cloned()
 }
 
+/// Returns `true` if a tap can cut or reconnect some wire.
+pub fn can_cut(stage: StageContext) -> bool {
+    let scene = stage.scene.get_untracked();
+    scene.handles.iter().any(|handle| matches!(handle.gesture, Gesture::Cut(..) | Gesture::Reconnect(..)))
+}
+
 /// Returns the handle that an event occurred on.
 pub fn handle_of(stage: StageContext, event: &Event) -> Option<Handle> {
     let id = event.target()?.dyn_into::<Element>().ok()?.closest(".handle").ok()??.id();

@@ -55,6 +55,12 @@ pub fn on_element<E: EventDescriptor<EventType: JsCast>>(
     listen(element, &event.name(), Box::new(move |event: JsValue| handler(event.unchecked_into())));
 }
 
+/// Returns `true` if `event` occurred on or inside an element that matches `selector`.
+pub fn is_within(event: &web_sys::Event, selector: &str) -> bool {
+    let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    element.is_some_and(|element| matches!(element.closest(selector), Ok(Some(_))))
+}
+
 /// An element's content size in pixels. Both dimensions are 0 until it is rendered.
 #[derive(Clone, Copy)]
 pub struct ElementSize {

@@ -9,7 +9,6 @@ use std::cell::RefCell;
 use std::task::{Poll, Waker};
 use std::time::Duration;
 
-use faultline_chunk::{code, fetch_all};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, MouseEvent};
 
@@ -54,21 +53,6 @@ pub async fn wait_for_first_run() {
 pub fn resume_downloads() {
     activate_links("stylesheet");
     WAITERS.take().unwrap_or_default().into_iter().for_each(Waker::wake);
-}
-
-code! {
-    /// The code that no first run needs: keyboard shortcuts, gestures, menus and evidence.
-    extras: static EXTRAS: fn() = || {}
-}
-code! {
-    /// The code that only some first runs need: charts and large clusters.
-    figures: pub static FIGURES: fn() = || {}
-}
-
-/// Prefetches the chunks that every page with a stage eventually uses. Errors are ignored, because each chunk
-/// is requested again when it's needed.
-pub async fn fetch_extras() {
-    let _ = fetch_all(&[EXTRAS.chunk(), FIGURES.chunk()]).await;
 }
 
 /// Asks `scripts/prefetch.js` to cache the page at `href`, which the learner is likely to open next.

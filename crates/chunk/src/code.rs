@@ -35,8 +35,10 @@ impl Chunk {
     /// Downloads the chunk, unless it's loaded already. A failed download can be tried again.
     pub fn fetch(&'static self) -> ChunkFuture<()> {
         Box::pin(async {
-            let table = (self.load)().await?;
-            self.table.get_or_init(|| table);
+            if self.table.get().is_none() {
+                let table = (self.load)().await?;
+                self.table.get_or_init(|| table);
+            }
             Ok(())
         })
     }
@@ -103,6 +105,8 @@ impl<T: Any> Code<T> {
 /// The value is a constant, typically a struct of function pointers. What only it refers to moves into the chunk, so a
 /// single direct call from elsewhere moves a function back. Without `static` and a name, this is an expression of type
 /// `&'static Code`.
+///
+/// `code! { parser: static PARSER }` has no entry points. It only names a chunk, so that it can be fetched ahead of time.
 #[macro_export]
 macro_rules! code {
     ($(#[$meta:meta])* $chunk:ident: $vis:vis static $name:ident: $type:ty = $table:expr) => {
@@ -111,6 +115,9 @@ macro_rules! code {
             $crate::entry_point!($chunk, $type, $table);
             $crate::Code::new(stringify!($chunk), || Box::pin($chunk()))
         };
+    };
+    ($(#[$meta:meta])* $chunk:ident: $vis:vis static $name:ident) => {
+        $crate::code! { $(#[$meta])* $chunk: $vis static $name: fn() = || {} }
     };
     ($chunk:ident: $type:ty = $table:expr) => {{
         $crate::code! { $chunk: static CODE: $type = $table }
@@ -149,6 +156,8 @@ pub fn chunks_used_by(action: impl FnOnce()) -> Vec<&'static Chunk> {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::atomic::{AtomicU32, Ordering};
+
     use super::*;
 
     code! { math: static DOUBLE: fn(u32) -> u32 = |n| 2 * n }
@@ -158,6 +167,19 @@ mod tests {
         let double = || assert_eq!(DOUBLE.get().unwrap()(21), 42);
         assert_eq!(chunks_used_by(|| (0..2).for_each(|_| double())), [DOUBLE.chunk()]);
         assert!(chunks_used_by(|| assert!(DOUBLE.chunk().is_loaded())).is_empty());
+    }
+
+    #[test]
+    fn a_loaded_chunk_is_not_fetched_again() {
+        static LOADS: AtomicU32 = AtomicU32::new(0);
+        static COUNTED: Code<u32> = Code::new("counted", || {
+            LOADS.fetch_add(1, Ordering::Relaxed);
+            Box::pin(async { Ok(&42_u32 as Table) })
+        });
+        for _ in 0..2 {
+            assert_eq!(now_or_never(COUNTED.chunk().fetch()), Some(Ok(())));
+        }
+        assert_eq!(LOADS.load(Ordering::Relaxed), 1);
     }
 
     #[test]

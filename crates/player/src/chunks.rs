@@ -125,6 +125,23 @@ pub fn chunks_for(lesson: &Lesson, part: LessonPart) -> Vec<&'static Chunk> {
     distinct(chunks)
 }
 
+code! {
+    /// The page's code for charts and large clusters.
+    figures: pub static FIGURES
+}
+code! { gremlin: static DESIGN_PANE }
+
+/// Returns the chunks that a page preloads and waits for before it shows a part of a lesson: those of [`chunks_for`],
+/// and some of its own views. These could load themselves, but the step would jump when they arrived.
+pub fn page_chunks(lesson: &Lesson, part: LessonPart) -> Vec<&'static Chunk> {
+    let has_design = lesson.steps_in(part).iter().any(|step| step.design.is_some());
+    let needs_figures = if let LessonPart::Step(step) = part { lesson.needs_figures(step) } else { true };
+    let mut chunks = chunks_for(lesson, part);
+    chunks.extend(has_design.then_some(DESIGN_PANE.chunk()));
+    chunks.extend(needs_figures.then_some(FIGURES.chunk()));
+    chunks
+}
+
 /// Returns the chunks of a step's picture and activity.
 fn step_chunks(lesson: &Lesson, index: usize) -> Vec<&'static Chunk> {
     let Some(step) = lesson.steps.get(index) else { return vec![] };

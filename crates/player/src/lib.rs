@@ -50,7 +50,7 @@ mod tests;
 pub mod tools;
 mod watcher;
 
-pub use chunks::{activity_chunks, all_chunks, chunks_for, common_chunks};
+pub use chunks::{FIGURES, activity_chunks, all_chunks, chunks_for, common_chunks, page_chunks};
 pub use command::{Command, Feedback};
 pub use input::{
     AttemptInput, DesignAction, DesignInput, DialInput, Input, Navigation, PlaygroundInput, QuestionInput,

@@ -3,7 +3,7 @@
 use faultline_course::sandbox::Sandbox;
 use faultline_course::{Lesson, LessonPart, glossary};
 use faultline_model::text::escape;
-use faultline_player::{chunks_for, common_chunks};
+use faultline_player::{common_chunks, page_chunks};
 use serde::Serialize;
 
 use crate::BuildInfo;
@@ -32,6 +32,8 @@ struct Entry {
     is_static: bool,
     /// The chunks that the page needs at startup. The build ignores names that aren't chunks.
     chunks: Vec<String>,
+    /// The slug of the course's lesson that the page shows or embeds.
+    lesson: Option<String>,
 }
 
 impl Manifest {
@@ -62,13 +64,28 @@ impl Entry {
             body: format!("{header}<main id=\"prose\">\n{}\n</main>\n{footer}", page.html.trim()),
             is_static,
             chunks: if is_static { vec![] } else { startup_chunks(page) },
+            lesson: lesson_slug(page).map(str::to_owned),
         }
     }
 }
 
+/// Returns the part of the app that renders a page, which is also the name of its chunk.
+fn section(page: &Page) -> &str {
+    match page.path.split_once('/') {
+        None => "home",
+        Some(("embed", "design/")) => "design",
+        Some((section, _)) => section,
+    }
+}
+
+fn lesson_slug(page: &Page) -> Option<&str> {
+    let (_, slug) = page.path.trim_end_matches('/').split_once('/')?;
+    (matches!(section(page), "lesson" | "embed") && !slug.contains('/')).then_some(slug)
+}
+
 fn startup_chunks(page: &Page) -> Vec<String> {
     let json = page.data.iter().find(|(name, _)| name == "lesson.json");
-    let section = page.path.split_once('/').map_or("home", |(section, _)| section);
+    let section = section(page);
     let lesson: Option<Lesson> = json.and_then(|(_, json)| match section {
         "sandbox" => serde_json::from_slice::<Sandbox>(json).ok()?.situations.into_iter().next(),
         _ => serde_json::from_slice(json).ok(),
@@ -77,17 +94,15 @@ fn startup_chunks(page: &Page) -> Vec<String> {
     names.extend(page.protocol.as_deref());
     names.extend(["extras", "panes"].into_iter().filter(|_| section == "sandbox"));
     names.extend((section == "embed").then_some("api"));
-    let loads_by_step = section == "lesson" || section == "embed" && lesson.is_some();
+    let loads_by_step = lesson_slug(page).is_some();
     if !loads_by_step {
         names.extend(common_chunks().iter().map(|chunk| chunk.name()));
     }
     if let Some(lesson) = &lesson {
         let part = if loads_by_step { LessonPart::Step(0) } else { LessonPart::Steps };
-        names.extend(chunks_for(lesson, part).iter().map(|chunk| chunk.name()));
-        names.extend((!loads_by_step || lesson.needs_figures(0)).then_some("figures"));
+        names.extend(page_chunks(lesson, part).iter().map(|chunk| chunk.name()));
         let first = lesson.steps.first();
         names.extend(first.is_some_and(|step| step.order.is_some()).then_some("order"));
-        names.extend(first.is_some_and(|step| step.design.is_some()).then_some("gremlin"));
     }
     names.into_iter().map(|name| name.replace('-', "_")).collect()
 }
@@ -120,11 +135,22 @@ mod tests {
         let common: Vec<_> = common_chunks().iter().map(|chunk| chunk.name()).collect();
         assert_eq!(entry("", None).chunks, [vec!["home"], common.clone()].concat());
         assert_eq!(chunks("sandbox/"), [""; 0]);
+        assert_eq!(chunks("embed/design/"), chunks("design/"));
         assert_eq!(chunks("lesson/atomic-commit/"), ["lesson", "two_phase_commit"]);
         assert_eq!(
             chunks("sandbox/two-phase-commit/"),
             [vec!["sandbox", "two_phase_commit", "extras", "panes"], common].concat()
         );
+    }
+
+    #[test]
+    fn only_lessons_and_their_embeds_name_a_lesson() {
+        for path in ["lesson/raft/", "embed/raft/"] {
+            assert_eq!(entry(path, None).lesson.as_deref(), Some("raft"));
+        }
+        for path in ["", "sandbox/raft/", "embed/free/raft/", "embed/design/"] {
+            assert_eq!(entry(path, None).lesson, None, "{path}");
+        }
     }
 
     #[test]

@@ -27,7 +27,7 @@ pub fn render(
              type=\"application/wasm\">\n"
         ));
     }
-    if let Some(slug) = page.lesson_slug() {
+    if let Some(slug) = &page.lesson {
         head.push_str(&format!(
             "<link rel=\"preload\" href=\"lesson/{slug}/lesson.json\" crossorigin=\"anonymous\" as=\"fetch\">\n"
         ));
@@ -195,13 +195,13 @@ mod tests {
     }
 
     #[test]
-    fn lessons_and_their_embeds_preload_the_lesson() {
-        let preloads = |path: &str, file: &str| {
-            let page = Page { path: path.to_owned(), ..lesson() };
-            render(TEMPLATE, &page, "s.css", &BTreeSet::new(), None).unwrap().contains(file)
+    fn preloads_the_lesson_if_there_is_one() {
+        let html = |slug: Option<&str>| {
+            let page = Page { lesson: slug.map(str::to_owned), ..Page::default() };
+            render(TEMPLATE, &page, "s.css", &BTreeSet::new(), None).unwrap()
         };
-        assert!(["lesson/raft/", "embed/raft/"].iter().all(|path| preloads(path, "lesson/raft/lesson.json")));
-        assert!(!["embed/free/raft/", "embed/design/"].iter().any(|path| preloads(path, "lesson.json")));
+        assert!(html(Some("raft")).contains("lesson/raft/lesson.json"));
+        assert!(!html(None).contains("lesson.json"));
     }
 
     #[test]

@@ -62,6 +62,8 @@ struct Page {
     is_static: bool,
     /// The names of the chunks that the page needs at startup.
     chunks: Vec<String>,
+    /// The slug of the course's lesson that the page shows or embeds.
+    lesson: Option<String>,
 }
 
 impl Page {
@@ -71,12 +73,6 @@ impl Page {
             "" => "home".to_owned(),
             path => path.replacen('/', ":", 1),
         }
-    }
-
-    /// Returns the slug of the course's lesson that the page shows or embeds.
-    fn lesson_slug(&self) -> Option<&str> {
-        let (section, slug) = self.path.trim_end_matches('/').split_once('/')?;
-        (["lesson", "embed"].contains(&section) && slug != "design" && !slug.contains('/')).then_some(slug)
     }
 
     /// Returns `true` if the page may fetch lessons from other origins.
