@@ -156,18 +156,25 @@ fn count_users(chunks: &Chunks) -> BTreeMap<String, usize> {
 }
 
 /// Optimizes one module for size. The input keeps its symbol names for `cargo xtask size`.
+///
+/// A second round saves almost 1%. Functions are ordered between the rounds, when their bytes are nearly final.
 fn optimize(input: &Path, output: &Path) -> Result<()> {
+    // Stack IR leaves values on the stack, and wasm-opt would add locals for them when it reads the module again.
+    run_wasm_opt(input, output, "--no-stack-ir")?;
+    fs::write(output, order::with_ranks_as_names(&fs::read(output)?)?)?;
+    run_wasm_opt(output, output, "--reorder-functions-by-name")
+}
+
+/// Runs one round of `wasm-opt -Oz`.
+fn run_wasm_opt(input: &Path, output: &Path, extra_flag: &str) -> Result<()> {
     let wasm_opt = which("wasm-opt").context("run `cargo xtask setup` first")?;
-    fs::write(output, order::with_ranks_as_names(&fs::read(input)?)?)?;
     let mut command = command(wasm_opt);
     // `--low-memory-unused` is safe because the lowest kilobyte is the far end of the stack.
-    // A second round of `-Oz` saves almost 1%.
     // Inlining large functions and the skipped passes save a few bytes, but the result compresses worse.
     // Alignment is only a hint, and loads and stores compress better if they all give the same one.
     command
         .args(FEATURES)
         .args([
-            "-Oz",
             "-Oz",
             "--one-caller-inline-max-function-size=20",
             "--skip-pass=local-cse",
@@ -176,12 +183,12 @@ fn optimize(input: &Path, output: &Path) -> Result<()> {
             "--skip-pass=dae-optimizing",
             "--low-memory-unused",
             "--dealign",
-            "--reorder-functions-by-name",
+            extra_flag,
             "--strip-debug",
             "--strip-producers",
             "-o",
         ])
-        .args([output, output]);
+        .args([output, input]);
     shell::run(&mut command)
 }
 
