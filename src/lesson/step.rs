@@ -1,9 +1,10 @@
 //! The text of a step: its prose, question, goals and explanation.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use faultline_chunk::{Chunk, chunk, code};
-use faultline_course::{Block, Chart, Choice, Control, Dial, Goal, Prediction, Step, plain_text};
+use faultline_course::{Block, Chart, Choice, Dial, Lesson, Prediction, Step, plain_text};
 use faultline_player::DialInput;
 use faultline_player::activity::DialState;
 use faultline_player::runner::{LessonRunner, Phase};
@@ -28,16 +29,16 @@ chunk! {
 }
 
 chunk! {
-    playground: pub fn show_playground(player: LessonPlayer, dares: Vec<Goal>, controls: Vec<Control>) -> LazyPane {
-        Rc::new(move || view! { <PlaygroundPane player dares=dares.clone() controls=controls.clone()/> })
+    playground: fn show_playground(player: LessonPlayer, lesson: Arc<Lesson>, step: usize) -> LazyPane {
+        Rc::new(move || playground_pane(player, &lesson.steps[step]).into_view())
     }
 }
 
-/// A function that renders the part of a step that is a `T`.
-type Render<T> = fn(LessonPlayer, T, Memo<Phase>) -> View;
+/// A function that renders a part of a step. It borrows the step, so the code that clones that part stays in its chunk.
+type Render = fn(LessonPlayer, &Step, Memo<Phase>) -> View;
 
-code! { dials: static DIAL: Render<Dial> = |player, dial, phase| view! { <DialControl player dial phase/> } }
-code! { tasks: static TASK: Render<Vec<Goal>> = task }
+code! { dials: static DIAL: Render = dial_pane }
+code! { tasks: static TASK: Render = task_pane }
 
 /// Returns the chunks that [`StepScreen`] renders from without waiting. They share their files with the player's.
 pub fn view_chunks(step: &Step) -> Vec<&'static Chunk> {
@@ -50,7 +51,17 @@ fn has_task(step: &Step) -> bool {
     step.task.is_some() || step.repairs().is_some()
 }
 
-fn task(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> View {
+fn playground_pane(player: LessonPlayer, step: &Step) -> Option<View> {
+    let (dares, controls) = (step.goals.clone(), step.playground.as_ref()?.controls.clone());
+    Some(view! { <PlaygroundPane player dares controls/> })
+}
+
+fn dial_pane(player: LessonPlayer, step: &Step, phase: Memo<Phase>) -> View {
+    step.dial.clone().map(|dial| view! { <DialControl player dial phase/> }).into_view()
+}
+
+fn task_pane(player: LessonPlayer, step: &Step, phase: Memo<Phase>) -> View {
+    let goals = step.goals.clone();
     match goals.is_empty() {
         true => view! { <TaskStatus player/> },
         false => view! { <Goals player goals phase/> },
@@ -64,23 +75,27 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
     let Some(content) = lesson.steps.get(step) else {
         return ().into_view();
     };
-    let Step { title, prose, prediction, dial, chart, explanation, goals, .. } = content.clone();
+    let (title, explanation) = (content.title.clone(), content.explanation.clone());
+    let prose = blocks(&content.prose);
     let has_question = content.has_prediction() && !content.predicts_moves();
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
-    let prediction = prediction.map(|prediction| view! { <Question player prediction/> });
-    let dial = StoredValue::new(dial);
+    let prediction = content.prediction.clone().map(|prediction| view! { <Question player prediction/> });
     let shows_dial = Memo::new(move |_| phase.get() >= Phase::Adjust);
-    let dial = move || {
-        let dial = dial.get_value().filter(|_| shows_dial.get())?;
-        Some(DIAL.get().ok()?(player, dial, phase))
+    let dial = {
+        let lesson = lesson.clone();
+        move || {
+            let content = lesson.steps.get(step).filter(|it| it.dial.is_some() && shows_dial.get())?;
+            Some(DIAL.get().ok()?(player, content, phase))
+        }
     };
-    let chart = chart.map(|chart| mount_chart(player, chart, phase));
-    let goals = match content.playground.clone() {
-        Some(playground) => lazy(tr!("The playground"), move || {
-            show_playground(player, goals.clone(), playground.controls.clone())
-        }),
+    let chart = content.chart.clone().map(|chart| mount_chart(player, chart, phase));
+    let goals = match &content.playground {
+        Some(_) => {
+            let lesson = lesson.clone();
+            lazy(tr!("The playground"), move || show_playground(player, lesson.clone(), step))
+        }
         None if content.design.is_some() => design::view(player),
-        None if has_task(content) => TASK.get().ok().map(|render| render(player, goals, phase)).into_view(),
+        None if has_task(content) => TASK.get().ok().map(|render| render(player, content, phase)).into_view(),
         None => ().into_view(),
     };
     let why = view! { <Explanation player explanation/> };
@@ -88,7 +103,7 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
     let (above, below) = if has_question { (Some(why), None) } else { (None, Some(why)) };
     view! {
         <h1 class="lesson-step-title" tabindex="-1">{title}</h1>
-        <div class="lesson-prose">{blocks(&prose)}</div>
+        <div class="lesson-prose">{prose}</div>
         {prediction}
         {dial}
         {chart}
