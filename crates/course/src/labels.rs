@@ -96,7 +96,7 @@ impl Labels {
                     .replace(VALUE, translate(last_word(text)))
             }
             (None, "") if message.verb.is_empty() => message.kind.clone(),
-            (None, text) => format!("{} {text}", translate(&message.verb)).trim().to_owned(),
+            (None, text) => format!("{} {}", translate(&message.verb), translate(text)).trim().to_owned(),
         }
     }
 

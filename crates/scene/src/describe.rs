@@ -359,7 +359,8 @@ fn value(cell: &Cell, casting: &Casting) -> Option<Value> {
         Drawing::Tiles(cards) => Value::Tiles(cards.iter().map(|card| colored(card, casting)).collect()),
         Drawing::Packages(cards) if cards.is_empty() => Value::Packages(vec![Card::new(tr!("none"))]),
         Drawing::Packages(cards) => {
-            let paint = |card: &Card| if is_harmful(card) { card.clone() } else { colored(card, casting) };
+            let uncolored = Casting::default();
+            let paint = |card: &Card| colored(card, if is_harmful(card) { &uncolored } else { casting });
             Value::Packages(cards.iter().map(paint).collect())
         }
         Drawing::Cards(cards) if cards.is_empty() => Value::Chips(vec![Card::new(tr!("none"))]),

@@ -53,8 +53,12 @@ impl ProtocolDisplay for Availability {
                 NodeSummary::new(role, Body::Monitor, hue)
                     .screen(cast.of_role("service").map(status))
                     .mood(if site.down_services.is_empty() { Mood::Fine } else { Mood::Worried })
-                    .cell_if(knobs.spares > 0, "spares", site.spares)
-                    .cell_if(site.weeks > 0, "closed in a year", format::downtime(site.annual_downtime.0))
+                    .cell_if(knobs.spares > 0, msg!("spares"), site.spares)
+                    .cell_if(
+                        site.weeks > 0,
+                        msg!("closed in a year"),
+                        format::downtime(site.annual_downtime.0),
+                    )
             }
             Availability::Service(service) => {
                 let (role, hue, mood) = match service.is_up() {

@@ -41,17 +41,19 @@ impl ProtocolDisplay for Process {
             .epoch("round", self.round)
             .cells([Cell::tiles(msg!("votes"), reports.iter().map(tile).collect())])
             .cell("x", bit_char(self.estimate))
-            .cell_if(!self.overdue.is_empty(), "late", self.overdue.len())
+            .cell_if(!self.overdue.is_empty(), msg!("late"), self.overdue.len())
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match *msg {
-            Msg::Report { round, value } => {
-                MessageLabel::new("report", format!("{} in round {round}", bit_char(value)), value_hue(value))
-            }
+            Msg::Report { round, value } => MessageLabel::new(
+                "report",
+                tr!("{value} in round {round}", value = bit_char(value)),
+                value_hue(value),
+            ),
             Msg::Proposal { round, value } => {
                 let value = value.map_or('?', bit_char);
-                MessageLabel::new("propose", format!("{value} in round {round}"), Hue::Violet)
+                MessageLabel::new("propose", tr!("{value} in round {round}"), Hue::Violet)
             }
             Msg::Decided { value } => MessageLabel::new("decided", bit_char(value), Hue::Green),
         }

@@ -75,13 +75,13 @@ impl ProtocolDisplay for CacheAside {
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Get(_) => MessageLabel::new("Get", "", Hue::Blue),
-            Msg::Hit(_, value) => MessageLabel::new("Hit", value, Hue::Green).reply(),
+            Msg::Hit(_, value) => MessageLabel::new(msg!("Hit"), value, Hue::Green).reply(),
             Msg::Miss(_, lease, DisplayOnly(true)) => {
-                MessageLabel::new("Miss", format!("· #{lease}"), Hue::Gray).reply()
+                MessageLabel::new(msg!("Miss"), format!("· #{lease}"), Hue::Gray).reply()
             }
-            Msg::Miss(..) => MessageLabel::new("Miss", "", Hue::Gray).reply(),
+            Msg::Miss(..) => MessageLabel::new(msg!("Miss"), "", Hue::Gray).reply(),
             Msg::Read(..) => MessageLabel::new("Read", "", Hue::Blue),
-            Msg::Row(_, _, value) => MessageLabel::new("Row", value, Hue::Green).reply(),
+            Msg::Row(_, _, value) => MessageLabel::new(msg!("Row"), value, Hue::Green).reply(),
             Msg::Set(lease, value, DisplayOnly(true)) => {
                 MessageLabel::new("Set", format!("{value} · #{lease}"), Hue::Amber)
             }

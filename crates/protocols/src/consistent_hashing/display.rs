@@ -111,11 +111,11 @@ impl ProtocolDisplay for ConsistentHashing {
         match msg {
             Msg::Ring(_) => MessageLabel::new("Ring", "", Hue::Gray),
             Msg::RingReply(_) => MessageLabel::new("Ring", "", Hue::Gray).reply(),
-            Msg::Offer { keys, .. } => MessageLabel::new("Offer", key_count(keys.len()), Hue::Gray),
+            Msg::Offer { keys, .. } => MessageLabel::new(msg!("Offer"), key_count(keys.len()), Hue::Gray),
             Msg::Transfer { keys, .. } => MessageLabel::new("Transfer", key_count(keys.len()), Hue::Slate),
             Msg::Ack { missing, .. } if missing.is_empty() => MessageLabel::new("Ack", "", Hue::Gray).reply(),
             Msg::Ack { missing, .. } => {
-                MessageLabel::new("Need", key_count(missing.len()), Hue::Gray).reply()
+                MessageLabel::new(msg!("Need"), key_count(missing.len()), Hue::Gray).reply()
             }
             Msg::Get { keys, .. } => match keys[..] {
                 [key] => MessageLabel::new("Get", format!("k{key}"), Hue::Gray),
@@ -123,10 +123,10 @@ impl ProtocolDisplay for ConsistentHashing {
             },
             Msg::Load(keys) => MessageLabel::new("Get", key_count(keys.len()), Hue::Gray).hidden(),
             Msg::Loaded { keys, .. } => {
-                MessageLabel::new("Found", key_count(keys.len()), Hue::Green).reply().hidden()
+                MessageLabel::new(msg!("Found"), key_count(keys.len()), Hue::Green).reply().hidden()
             }
-            Msg::Found { .. } => MessageLabel::new("Found", "", Hue::Green).reply(),
-            Msg::Miss { .. } => MessageLabel::new("Miss", "", Hue::Red).reply(),
+            Msg::Found { .. } => MessageLabel::new(msg!("Found"), "", Hue::Green).reply(),
+            Msg::Miss { .. } => MessageLabel::new(msg!("Miss"), "", Hue::Red).reply(),
         }
     }
 

@@ -38,7 +38,7 @@ impl ProtocolDisplay for Crdt {
             Msg::Operation(Op::Add(item)) => MessageLabel::new("add", item, Hue::Amber),
             Msg::Operation(Op::Remove(item)) => MessageLabel::new("remove", item, Hue::Amber),
             Msg::Operation(Op::Insert(word, position)) => {
-                MessageLabel::new("insert", format!("“{word}” at {position}"), Hue::Amber)
+                MessageLabel::new("insert", tr!("“{word}” at {position}"), Hue::Amber)
             }
             Msg::Operation(Op::Erase(position)) => MessageLabel::new("erase word", position, Hue::Amber),
         }
@@ -167,7 +167,8 @@ impl Data {
         let mut rows = vec![];
         for (name, counter) in self.counters.iter() {
             cells.push(Cell::new(name, format_count(counter.value())));
-            for (label, counts) in [("increments", &counter.increments), ("decrements", &counter.decrements)]
+            for (label, counts) in
+                [(msg!("increments"), &counter.increments), (msg!("decrements"), &counter.decrements)]
             {
                 let cards = count_labels(counts).map(|text| Card::new(text).hue(Hue::Amber).solid(true));
                 rows.push(Cell::row(label, cards));

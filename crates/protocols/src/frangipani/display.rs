@@ -1,5 +1,6 @@
 //! Node summaries, message labels, reasons and observables.
 
+use faultline_i18n::translate;
 use faultline_model::prelude::*;
 use faultline_model::{EntryState, ScreenEntry};
 
@@ -132,7 +133,7 @@ impl ProtocolDisplay for Frangipani {
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
         let latest = |records: &[Record]| records.last().map(describe_record).unwrap_or_default();
-        let locked = |hold: &Hold, mode| format!("{}/ {}", hold.directory, mode_name(mode));
+        let locked = |hold: &Hold, mode| format!("{}/ {}", hold.directory.label(), mode_name(mode));
         let (verb, text, hue) = match msg {
             Msg::Request(_, hold, mode) => (msg!("Request"), locked(hold, *mode), Hue::Violet),
             Msg::Grant(_, hold) => (msg!("Grant"), locked(hold, hold.mode), Hue::Green),
@@ -234,6 +235,17 @@ impl ProtocolDisplay for Frangipani {
     }
 }
 
+impl Directory {
+    /// Returns the translated name. Requests and observables use the English one.
+    pub(super) fn label(self) -> &'static str {
+        let path = match self {
+            Directory::Todo => tr!("todo/"),
+            Directory::Done => tr!("done/"),
+        };
+        path.trim_end_matches('/')
+    }
+}
+
 fn path(directory: Directory) -> String {
     format!("{directory}/")
 }
@@ -302,7 +314,7 @@ fn block_cell(directory: Directory, block: &Block, is_dirty: bool) -> Cell {
     let files = block
         .files
         .iter()
-        .map(|(file, value)| Card { text: format!("{file}: {value}"), ..Card::value(value) });
+        .map(|(file, value)| Card { text: describe_file(file, value), ..Card::value(value) });
     let empty = block.files.is_empty().then(|| Card::new(msg!("empty")).hue(Hue::Gray));
     Cell::row(&path(directory), files.chain(empty).map(|card| card.solid(!is_dirty)))
 }
@@ -361,9 +373,9 @@ fn lock_server_summary(
 /// Describes a log record, such as "delete essay".
 fn describe_record(record: &Record) -> String {
     match &record.op {
-        Op::Rename(_, file, _) => tr!("move {file}"),
-        Op::Delete(_, file) => tr!("delete {file}"),
-        Op::Write(_, file, _) => tr!("write {file}"),
+        Op::Rename(_, file, _) => tr!("move {file}", file = translate(file)),
+        Op::Delete(_, file) => tr!("delete {file}", file = translate(file)),
+        Op::Write(_, file, _) => tr!("write {file}", file = translate(file)),
         op => op.to_string(),
     }
 }
@@ -402,11 +414,16 @@ fn petal_summary(petal: &Petal, knobs: &Knobs, cast: &Cast) -> NodeSummary {
         .cells(versions)
 }
 
+fn describe_file(file: &Symbol, value: &Symbol) -> String {
+    format!("{}: {value}", translate(file))
+}
+
 /// Describes a block by its contents, such as "todo/essay: old".
 fn describe_block(Update { directory, block }: &Update) -> String {
+    let directory = directory.label();
     if block.files.is_empty() {
         format!("{directory}/: {}", tr!("empty"))
     } else {
-        format!("{directory}/{}", listing(block, |file, value| format!("{file}: {value}")))
+        format!("{directory}/{}", listing(block, describe_file))
     }
 }

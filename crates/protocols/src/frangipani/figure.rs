@@ -1,5 +1,6 @@
 //! The figure: each directory's contents on disk, its lock and its cached copies, beside the first workstation's log.
 
+use faultline_i18n::translate;
 use faultline_model::prelude::*;
 use faultline_model::{Countdown, Locks, Resource};
 
@@ -22,7 +23,7 @@ pub(super) fn directories(global: &Global<'_>) -> Option<Locks> {
     let is_used =
         |directory: &Directory| *directory == Directory::Todo || server.table.locks[*directory].grants > 0;
     let panel = |directory: Directory| Resource {
-        name: format!("{directory}/{FIRST_FILE}"),
+        name: format!("{}/{}", directory.label(), translate(FIRST_FILE)),
         value: Some(on_disk(global, &petal.blocks[directory])),
         rows: [lock_row(global, server, directory)].into_iter().chain(copies(global, directory)).collect(),
         is_harmed: is_still_torn(global) || petal.rollback.is_some_and(|it| it.directory == directory),
@@ -109,7 +110,7 @@ fn log(global: &Global<'_>, petal: &Petal) -> Resource {
     let owner = global.cast.node_with_role(WORKSTATION);
     let records = petal.logs.iter().filter(|log| log.lease.holder == owner).flat_map(|log| &log.records);
     let row = |Update { directory, block }: &Update| {
-        block_row(&format!("{directory} v{}", block.version), block)
+        block_row(&format!("{} v{}", directory.label(), block.version), block)
             .solid(block.version <= petal.blocks[*directory].version)
     };
     let mut rows: Vec<Card> =

@@ -87,7 +87,7 @@ pub struct Record {
 }
 
 /// The file that exists at the start of a run, in `todo`.
-pub const FIRST_FILE: &str = "essay";
+pub const FIRST_FILE: &str = msg!("essay");
 
 impl Op {
     /// Picks an operation for a workstation's simulated user.

@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use faultline_i18n::translate;
 use faultline_model::prelude::*;
 
 use super::file_system::PerDirectory;
@@ -159,12 +160,19 @@ pub(super) fn all() -> Vec<Property<Frangipani>> {
 
 pub(super) fn check_cache_coherent(global: &Global<'_>) -> Verdict {
     let Some((node, directory)) = global.ghost.stale else { return Ok(()) };
-    violation(tr!("{name} used a stale copy of {directory}/", name = global.name(node)), &[node])
+    violation(
+        tr!(
+            "{name} used a stale copy of {directory}/",
+            name = global.name(node),
+            directory = directory.label()
+        ),
+        &[node],
+    )
 }
 
 pub(super) fn check_atomic_rename(global: &Global<'_>) -> Verdict {
     let Some((Rename { lease, file, .. }, is_removed)) = &global.ghost.torn else { return Ok(()) };
-    let name = global.name(lease.holder);
+    let (name, file) = (global.name(lease.holder), translate(file));
     let reason = if *is_removed {
         tr!("{name}'s rename left {file} in neither directory")
     } else {
@@ -189,7 +197,7 @@ fn check_no_rollback(global: &Global<'_>) -> Verdict {
         if let Frangipani::Petal(petal) = node
             && let Some(Rollback { writer, directory, from, to }) = petal.rollback.or(global.ghost.erased)
         {
-            let name = global.name(writer);
+            let (name, directory) = (global.name(writer), directory.label());
             let reason = tr!("{name} overwrote version {from} of {directory}/ with an outdated version {to}");
             return violation(reason, &[writer, id]);
         }

@@ -130,40 +130,44 @@ impl ProtocolDisplay for Gfs {
         let new = MessageLabel::new;
         match msg {
             Msg::FindLocation { first, last, .. } if first == last => {
-                new("Locate", numbered(first), Hue::Violet)
+                new(msg!("Locate"), numbered(first), Hue::Violet)
             }
-            Msg::FindLocation { first, last, .. } => new("Locate", format!("#{first}–{last}"), Hue::Violet),
+            Msg::FindLocation { first, last, .. } => {
+                new(msg!("Locate"), format!("#{first}–{last}"), Hue::Violet)
+            }
             Msg::Locations { chunks, .. } => match chunks.as_slice() {
                 [(_, location)] => {
-                    new("Locations", cast.format_names(&location.replicas), Hue::Violet).reply()
+                    new(msg!("Locations"), cast.format_names(&location.replicas), Hue::Violet).reply()
                 }
-                _ => new("Locations", format!("×{}", chunks.len()), Hue::Violet).reply(),
+                _ => new(msg!("Locations"), format!("×{}", chunks.len()), Hue::Violet).reply(),
             },
             Msg::EndOfFile(..) => new("EOF", String::new(), Hue::Red).reply(),
             Msg::Read { chunk, .. } => new("Read", numbered(chunk), Hue::Blue),
             Msg::Data { blocks, .. } if blocks.iter().any(|block| block.mutation().is_some()) => {
-                new("Data", describe(blocks), Hue::Teal).reply()
+                new(msg!("Data"), describe(blocks), Hue::Teal).reply()
             }
-            Msg::Data { chunk, .. } => new("Data", numbered(chunk), chunk_hue(*chunk)).reply(),
-            Msg::FindLeaseHolder { chunk, .. } => new("Lease?", numbered(chunk), Hue::Violet),
+            Msg::Data { chunk, .. } => new(msg!("Data"), numbered(chunk), chunk_hue(*chunk)).reply(),
+            Msg::FindLeaseHolder { chunk, .. } => new(msg!("Lease?"), numbered(chunk), Hue::Violet),
             Msg::LeaseHolder(_, lease) => {
                 new("Lease", cast.name(lease.primary).to_owned(), Hue::Violet).reply()
             }
             Msg::NewVersion { chunk, version, .. } => new("Version", versioned(chunk, version), Hue::Violet),
-            Msg::HasVersion(chunk, version) => new("Have", versioned(chunk, version), Hue::Violet).reply(),
-            Msg::Push { value, .. } => new("Push", value.to_string(), Hue::Teal),
-            Msg::Pushed(_) => new("Pushed", String::new(), Hue::Teal).reply(),
+            Msg::HasVersion(chunk, version) => {
+                new(msg!("Have"), versioned(chunk, version), Hue::Violet).reply()
+            }
+            Msg::Push { value, .. } => new(msg!("Push"), value.to_string(), Hue::Teal),
+            Msg::Pushed(_) => new(msg!("Pushed"), String::new(), Hue::Teal).reply(),
             Msg::Write { id, block: None, .. } => new("Append", sender(numbered(&id.chunk), id), Hue::Amber),
             Msg::Write { id, .. } => new("Write", sender(numbered(&id.chunk), id), Hue::Amber),
-            Msg::Apply { id, serial, .. } => new("Serial", sender(serial.to_string(), id), Hue::Amber),
-            Msg::Applied { serial, .. } => new("Applied", serial.to_string(), Hue::Green).reply(),
+            Msg::Apply { id, serial, .. } => new(msg!("Serial"), sender(serial.to_string(), id), Hue::Amber),
+            Msg::Applied { serial, .. } => new(msg!("Applied"), serial.to_string(), Hue::Green).reply(),
             Msg::Written(..) => new("OK", String::new(), Hue::Green).reply(),
             Msg::ReadFailed { .. } | Msg::Failed(_) => new("Error", String::new(), Hue::Red).reply(),
-            Msg::Full(id) => new("Full", numbered(&id.chunk), Hue::Red).reply(),
+            Msg::Full(id) => new(msg!("Full"), numbered(&id.chunk), Hue::Red).reply(),
             Msg::HeartBeat { .. } => new("HeartBeat", String::new(), Hue::Gray).pulse(),
-            Msg::Report { .. } => new("Report", String::new(), Hue::Gray).reply().pulse(),
-            Msg::Clone { chunk, .. } => new("Clone", numbered(chunk), Hue::Pink),
-            Msg::Fetch { chunk, .. } => new("Fetch", numbered(chunk), Hue::Pink),
+            Msg::Report { .. } => new(msg!("Report"), String::new(), Hue::Gray).reply().pulse(),
+            Msg::Clone { chunk, .. } => new(msg!("Clone"), numbered(chunk), Hue::Pink),
+            Msg::Fetch { chunk, .. } => new(msg!("Fetch"), numbered(chunk), Hue::Pink),
             Msg::Copy(chunk, _) => new("Copy", numbered(chunk), chunk_hue(*chunk)).reply(),
         }
     }

@@ -59,8 +59,8 @@ impl ProtocolDisplay for Gossip {
         let describe = |updates: &[Update]| match updates {
             [] => String::new(),
             [Update { key, value: Some(value), .. }] => format!("{key}={value}"),
-            [Update { key, value: None, .. }] => format!("{key} deleted"),
-            many => format!("{} updates", many.len()),
+            [Update { key, value: None, .. }] => tr!("{key} deleted"),
+            many => tr!("{count} updates", count = many.len()),
         };
         match msg {
             Msg::Push(updates) | Msg::Tell(updates) => {
@@ -69,16 +69,17 @@ impl ProtocolDisplay for Gossip {
             Msg::Pull(updates) => MessageLabel::new("pull", describe(updates), Hue::Blue),
             Msg::Feedback(feedback) => {
                 let already_known = feedback.iter().all(|(_, already_known)| *already_known);
-                MessageLabel::new(if already_known { "knew it" } else { "news" }, "", Hue::Gray).reply()
+                MessageLabel::new(if already_known { msg!("knew it") } else { msg!("news") }, "", Hue::Gray)
+                    .reply()
             }
             Msg::Hashes(nodes) => {
                 let level = nodes.first().map_or(0, |(node, _)| node.ilog2());
-                let label = MessageLabel::new("hashes", format!("level {level}"), Hue::Violet);
+                let label = MessageLabel::new("hashes", tr!("level {level}"), Hue::Violet);
                 MessageLabel { reply: level > 0, ..label }
             }
             Msg::Entries { updates, is_reply, .. } => {
                 let text = if updates.is_empty() { "none".to_owned() } else { describe(updates) };
-                let verb = if *is_reply { "newer entries" } else { "entries" };
+                let verb = if *is_reply { msg!("newer entries") } else { "entries" };
                 MessageLabel { reply: *is_reply, ..MessageLabel::new(verb, text, Hue::Teal) }
             }
         }

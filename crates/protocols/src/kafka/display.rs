@@ -92,7 +92,7 @@ impl ProtocolDisplay for Kafka {
                 [entry] => new("Copy", &entry.record.value, Hue::Teal).reply(),
                 _ => new("Copy", &format_args!("×{}", entries.len()), Hue::Teal).reply(),
             },
-            Msg::Diverging { end_offset, .. } => new("Truncate", end_offset, Hue::Red).reply(),
+            Msg::Diverging { end_offset, .. } => new(msg!("Truncate"), end_offset, Hue::Red).reply(),
             Msg::AlterIsr { isr, .. } => new("ISR", &cast.format_names(isr), Hue::Violet).hidden(),
             Msg::Heartbeat { .. } => new("Heartbeat", &"", Hue::Gray).pulse(),
             Msg::Metadata(_) => new("Metadata", &"", Hue::Violet).reply().hidden(),
@@ -100,7 +100,7 @@ impl ProtocolDisplay for Kafka {
             Msg::Join => new("Join", &"", Hue::Violet).hidden(),
             Msg::Assignment { offsets, .. } => {
                 let offsets = offsets.iter().map(|(partition, offset)| format!("P{partition}: {offset}"));
-                new("Assign", &join(offsets, ", "), Hue::Violet).reply().hidden()
+                new(msg!("Assign"), &join(offsets, ", "), Hue::Violet).reply().hidden()
             }
             Msg::Read { offset, .. } => new("Read", offset, Hue::Pink).pulse(),
             Msg::Record { record: Some(record), .. } => new("Record", &record.value, Hue::Pink).reply(),

@@ -104,6 +104,7 @@ sandbox:
   clocks: Clocks time the sessions, polls and retries, so a fast one can drop a healthy broker. Offsets order the records.
   layout: { map: { wide: ["Shop B1 . C1", ". . Controller .", "Shop B2 . Sink"], tall: ["Shop B1 C1", "Controller B2 Sink"] } }
   figures: { Logs: logs }
+  words: { messages: { Empty: "" } }
   requests:
     - { id: order, by: Shop, label: Order, run: produce $, values: [figs, salt, oats, kale] }
   counts: [broker, brokers]

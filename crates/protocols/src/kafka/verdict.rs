@@ -1,5 +1,6 @@
 //! The verdict on any state: the latest anomaly, or else whatever keeps records from flowing.
 
+use faultline_i18n::translate;
 use faultline_model::prelude::*;
 
 use super::properties::{Global, all_outputs, controller, leader, missing_records};
@@ -73,19 +74,29 @@ fn anomalies(global: &Global<'_>) -> Vec<Anomaly> {
         for (offset, entry) in (0..).zip(&leader.replicas[usize::from(partition)].log) {
             let (sequence, value) = (entry.record.sequence, &entry.record.value);
             if !stored.insert(sequence) {
-                add(partition, sequence, tr!("“{value}” is in the log twice", value = value), leader.id);
+                add(
+                    partition,
+                    sequence,
+                    tr!("“{value}” is in the log twice", value = translate(value)),
+                    leader.id,
+                );
             } else if offset < position && !processed.contains(&offset) {
-                add(partition, sequence, tr!("“{value}” was skipped", value = value), sink_id);
+                add(partition, sequence, tr!("“{value}” was skipped", value = translate(value)), sink_id);
             }
         }
         let log = leader.replicas[usize::from(partition)].log.iter().map(|entry| &entry.record);
         for Record { sequence, value } in missing_records(global, partition, log) {
-            let text = tr!("“{value}” was acked, but the new leader lacks it", value = value);
+            let text = tr!("“{value}” was acked, but the new leader lacks it", value = translate(&value));
             add(partition, sequence, text, leader.id);
         }
     }
     for Output { partition, record, .. } in repeated_outputs(global) {
-        add(*partition, record.sequence, tr!("“{value}” was processed twice", value = record.value), sink_id);
+        add(
+            *partition,
+            record.sequence,
+            tr!("“{value}” was processed twice", value = translate(&record.value)),
+            sink_id,
+        );
     }
     anomalies
 }

@@ -66,7 +66,7 @@ impl ProtocolDisplay for LeaseLock {
     fn summary(&self, knobs: &Knobs, cast: &Cast, display: &DisplayState) -> NodeSummary {
         match self {
             Self::Service(service) => {
-                let holder = service.grant.map_or("nobody", |grant| cast.name(grant.holder.client));
+                let holder = service.grant.map_or(msg!("nobody"), |grant| cast.name(grant.holder.client));
                 let start = display.lease_start;
                 let lease = if service.grant.is_some() || service.in_grace_period {
                     Cell::time_left("lease", "", start, start + knobs.lease)

@@ -87,8 +87,8 @@ impl ProtocolDisplay for MapReduce {
             }
             Msg::Reduce(partition, _) => MessageLabel::new("Reduce", reduce(partition), Hue::Violet),
             Msg::Done(task, _) => MessageLabel::new("Done", task, Hue::Green).reply(),
-            Msg::Fetch(partition, _) => MessageLabel::new("Fetch", reduce(partition), Hue::Teal),
-            Msg::Pairs(.., pairs) => MessageLabel::new("Pairs", format_pairs(pairs), Hue::Teal).reply(),
+            Msg::Fetch(partition, _) => MessageLabel::new(msg!("Fetch"), reduce(partition), Hue::Teal),
+            Msg::Pairs(.., pairs) => MessageLabel::new(msg!("Pairs"), format_pairs(pairs), Hue::Teal).reply(),
             Msg::FetchFailed(partition, _) | Msg::CommitFailed(partition) => {
                 MessageLabel::new("Failed", reduce(partition), Hue::Red).reply()
             }
@@ -98,7 +98,7 @@ impl ProtocolDisplay for MapReduce {
             Msg::Written(_) | Msg::Committed(_) => MessageLabel::new("OK", "", Hue::Amber).reply(),
             Msg::Ping(_) => MessageLabel::new("ping", "", Hue::Gray).pulse(),
             Msg::Pong { .. } => MessageLabel::new("pong", "", Hue::Gray).reply().pulse(),
-            Msg::Register => MessageLabel::new("Register", "", Hue::Gray),
+            Msg::Register => MessageLabel::new(msg!("Register"), "", Hue::Gray),
         }
     }
 

@@ -1,5 +1,6 @@
 //! Node summaries, message labels and observables.
 
+use faultline_i18n::translate;
 use faultline_model::prelude::*;
 use faultline_model::{EntryState, ScreenEntry};
 
@@ -89,9 +90,11 @@ impl ProtocolDisplay for Nakamoto {
             Msg::Payment(payment) => MessageLabel::new("Pay", &payment.payee, Hue::Green),
             Msg::GetBlocks(_) => MessageLabel::new("GetBlocks", "", Hue::Gray),
             Msg::Blocks(blocks) => match &**blocks {
-                [first, .., last] => {
-                    MessageLabel::new("Blocks", format!("{}–{}", first.height, last.height), hue(last.miner))
-                }
+                [first, .., last] => MessageLabel::new(
+                    msg!("Blocks"),
+                    format!("{}–{}", first.height, last.height),
+                    hue(last.miner),
+                ),
                 _ => MessageLabel::new("Block", blocks[0].height, hue(blocks[0].miner)),
             },
         }
@@ -194,9 +197,10 @@ pub(super) fn hue(miner: Option<NodeId>) -> Hue {
 pub(super) fn describe_payments(block: &Block, cast: &Cast) -> Option<String> {
     match block.payments.as_slice() {
         [] => None,
-        [Payment { payee, .. }] => {
-            Some(tr!("pays {payee}", payee = if *payee == PAYEE { cast.name(ATTACKER) } else { payee }))
-        }
+        [Payment { payee, .. }] => Some(tr!(
+            "pays {payee}",
+            payee = if *payee == PAYEE { cast.name(ATTACKER) } else { translate(payee) }
+        )),
         payments => Some(tr!("{count} payments", count = payments.len())),
     }
 }

@@ -1,5 +1,6 @@
 //! The tree of blocks, a close-up of their hashes, the race in one attack, and the outcomes of repeated attacks.
 
+use faultline_i18n::translate;
 use faultline_model::prelude::*;
 use faultline_model::{Axis, Bar, Graph, GraphEdge, Lane, Lanes, sort_by_key};
 
@@ -216,7 +217,9 @@ pub(super) fn race(global: &GlobalState<'_, Nakamoto>) -> Lanes {
     };
     let miner = NodeId(FIRST_MINER);
     let theirs = if honest == public {
-        Card::new(tr!("pays {payee}", payee = global.name(shop.node.id))).hue(hue(Some(miner))).solid(true)
+        Card::new(tr!("pays {payee}", payee = translate(global.name(shop.node.id))))
+            .hue(hue(Some(miner)))
+            .solid(true)
     } else {
         Card::new(tr!("abandoned")).hue(Hue::Gray).struck_out(true)
     };

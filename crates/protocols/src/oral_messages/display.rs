@@ -73,7 +73,7 @@ impl ProtocolDisplay for General {
     }
 
     fn label(Msg::Order { path, value }: &Msg, _: &Cast) -> MessageLabel {
-        MessageLabel::new(if path.len() == 1 { "Order" } else { "Relay" }, value.text(), value.hue())
+        MessageLabel::new(if path.len() == 1 { "Order" } else { msg!("Relay") }, value.text(), value.hue())
     }
 
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {

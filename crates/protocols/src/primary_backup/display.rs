@@ -35,7 +35,7 @@ impl ProtocolDisplay for PrimaryBackup {
         match msg {
             Msg::Request(_, op) => op_label("write", op),
             Msg::Reply(_, version) => version.label(),
-            Msg::Log(_, logged) => op_label("log write", &logged.op),
+            Msg::Log(_, logged) => op_label(msg!("log write"), &logged.op),
             Msg::Ack(seq) => MessageLabel::new("has", seq, Hue::Green).reply(),
             Msg::Heartbeat => MessageLabel::new("heartbeat", "", Hue::Gray).pulse(),
             Msg::TestAndSet => MessageLabel::new("may I go on?", "", Hue::Violet),

@@ -72,10 +72,10 @@ impl ProtocolDisplay for Raft {
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
         let match_label = |index: u64| MessageLabel::new(msg!("match"), tr!("to {index}"), Hue::Teal).reply();
         match msg {
-            Msg::RequestVote(request) => vote_request_label("request vote", request),
-            Msg::RequestVoteReply(reply) => vote_reply_label("grant vote", "refuse vote", reply),
-            Msg::PreVote(request) => vote_request_label("ask for pre-vote", request),
-            Msg::PreVoteReply(reply) => vote_reply_label("would vote", "would not vote", reply),
+            Msg::RequestVote(request) => vote_request_label(msg!("request vote"), request),
+            Msg::RequestVoteReply(reply) => vote_reply_label(msg!("grant vote"), msg!("refuse vote"), reply),
+            Msg::PreVote(request) => vote_request_label(msg!("ask for pre-vote"), request),
+            Msg::PreVoteReply(reply) => vote_reply_label(msg!("would vote"), msg!("would not vote"), reply),
             Msg::AppendEntries(request) => append_entries_label(request),
             Msg::AppendEntriesReply(reply) => match reply.outcome {
                 AppendOutcome::Success { match_index } if reply.had_entries.0 => {
@@ -84,8 +84,7 @@ impl ProtocolDisplay for Raft {
                 }
                 AppendOutcome::Success { match_index } => match_label(match_index).hidden(),
                 AppendOutcome::Failure { prev_log_index, .. } => {
-                    MessageLabel::new(msg!("refuse"), format!("no match at {prev_log_index}"), Hue::Red)
-                        .reply()
+                    MessageLabel::new(msg!("refuse"), tr!("no match at {prev_log_index}"), Hue::Red).reply()
                 }
             },
             Msg::InstallSnapshot(install) => {
@@ -97,7 +96,8 @@ impl ProtocolDisplay for Raft {
             Msg::Response(response) => match &response.outcome {
                 Outcome::Done(result) => MessageLabel::new(msg!("answer"), result, Hue::Green).reply(),
                 Outcome::NotLeader(hint) => {
-                    let hint = hint.map_or_else(String::new, |leader| format!("try {}", cast.name(leader)));
+                    let hint =
+                        hint.map_or_else(String::new, |leader| tr!("try {node}", node = cast.name(leader)));
                     MessageLabel::new(msg!("not leader"), hint, Hue::Red).reply()
                 }
             },
@@ -106,7 +106,7 @@ impl ProtocolDisplay for Raft {
             Msg::Departed(_) => MessageLabel::new("departed", "", Hue::Gray).reply(),
             Msg::Confirm(_) => MessageLabel::new("still leader?", "", Hue::Teal),
             Msg::ConfirmReply(reply) => {
-                MessageLabel::new(msg!("confirm"), format!("term {}", reply.term), Hue::Teal).reply()
+                MessageLabel::new(msg!("confirm"), tr!("term {term}", term = reply.term), Hue::Teal).reply()
             }
             Msg::TimeoutNow(_) => MessageLabel::new(msg!("take over"), "", Hue::Amber),
         }
@@ -255,8 +255,8 @@ fn log_summary(log: &Log) -> String {
 
 fn vote_request_label(verb: &str, request: &RequestVote) -> MessageLabel {
     let text = match request.last_log_index {
-        0 => "log empty".to_owned(),
-        last => format!("last index {last}, term {}", request.last_log_term),
+        0 => msg!("log empty").to_owned(),
+        last => tr!("last index {last}, term {term}", term = request.last_log_term),
     };
     MessageLabel::new(verb, text, Hue::Violet)
 }

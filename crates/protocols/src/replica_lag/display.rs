@@ -164,7 +164,7 @@ impl Server {
             .mood(if waiting > 0 { Mood::Busy } else { Mood::Fine })
             .cells([Cell::row("data", cards)])
             .cell("writes", self.len())
-            .cell_if(waiting > 0, "blocked reads", waiting)
+            .cell_if(waiting > 0, msg!("blocked reads"), waiting)
             .cells([Cell::row("log", (1..).zip(&self.writes).map(entry_card))])
     }
 }

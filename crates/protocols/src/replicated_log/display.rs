@@ -132,5 +132,5 @@ pub(crate) fn request_label(command: &Command) -> MessageLabel {
 }
 
 pub(crate) fn reply_label(slot: Slot) -> MessageLabel {
-    MessageLabel::new("Reply", slot_label(slot.0), Hue::Green).reply()
+    MessageLabel::new(msg!("Reply"), slot_label(slot.0), Hue::Green).reply()
 }

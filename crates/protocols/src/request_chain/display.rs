@@ -95,7 +95,7 @@ impl ProtocolDisplay for RequestChain {
             RequestChain::Service(service) => {
                 let (role, hue) =
                     if service.moved { ("moved away", Hue::Gray) } else { ("service", Hue::Blue) };
-                let reversed = service.little_endian.then(|| Cell::new("bytes", "reversed"));
+                let reversed = service.little_endian.then(|| Cell::new("bytes", msg!("reversed")));
                 NodeSummary::new(role, Body::Server, hue)
                     .cells(reversed)
                     .cells(service.moved.then(moved_photos_cell))
@@ -137,7 +137,7 @@ impl ProtocolDisplay for RequestChain {
         match msg {
             Msg::Get { token, .. } => MessageLabel::new("get page", format!("token {token}"), Hue::Amber),
             Msg::Intercepted(Some(token)) => MessageLabel::new("passes", format!("token {token}"), Hue::Pink),
-            Msg::Intercepted(None) => MessageLabel::new("passes", "unreadable", Hue::Gray),
+            Msg::Intercepted(None) => MessageLabel::new("passes", msg!("unreadable"), Hue::Gray),
             Msg::Call { number: 0, .. } => MessageLabel::new("get likes", "", Hue::Blue),
             Msg::Call { number, .. } => MessageLabel::new("get", format!("photo {number}"), Hue::Blue),
             Msg::BatchCall { number, .. } => {

@@ -65,7 +65,7 @@ impl ProtocolDisplay for Spanner {
             |rows: &[Row]| assignments(&rows.iter().map(|it| (it.key.clone(), it.value.clone())).collect());
         match msg {
             Msg::Poll(_) => MessageLabel::new("Poll", "", Hue::Gray).pulse(),
-            Msg::Time { now, .. } => MessageLabel::new("Time", stamp(*now), Hue::Gray).reply().pulse(),
+            Msg::Time { now, .. } => MessageLabel::new(msg!("Time"), stamp(*now), Hue::Gray).reply().pulse(),
             Msg::Lock(_, locked) => MessageLabel::new("Lock", keys(locked), Hue::Blue),
             Msg::Locked(_, rows) => MessageLabel::new("Locked", values(rows), Hue::Blue).reply(),
             Msg::Commit(_, request) => MessageLabel::new("Commit", assignments(&request.writes), Hue::Amber),
@@ -74,20 +74,22 @@ impl ProtocolDisplay for Spanner {
             Msg::Outcome(_, Outcome::Committed(at)) => {
                 MessageLabel::new("Committed", stamp(*at), Hue::Green).reply()
             }
-            Msg::Outcome(_, Outcome::Aborted) => MessageLabel::new("Aborted", "", Hue::Red).reply(),
+            Msg::Outcome(_, Outcome::Aborted) => MessageLabel::new(msg!("Aborted"), "", Hue::Red).reply(),
             Msg::Read(_, read, at) => {
                 MessageLabel::new("Read", format!("{} {}", keys(read), stamp(*at)), Hue::Blue)
             }
             Msg::Snapshot(_, rows) => MessageLabel::new("Value", values(rows), Hue::Green).reply(),
-            Msg::Redirect(leader) => MessageLabel::new("Redirect", cast.name(*leader), Hue::Gray).reply(),
-            Msg::Advance(timestamp) => MessageLabel::new("Advance", stamp(*timestamp), Hue::Blue),
+            Msg::Redirect(leader) => {
+                MessageLabel::new(msg!("Redirect"), cast.name(*leader), Hue::Gray).reply()
+            }
+            Msg::Advance(timestamp) => MessageLabel::new(msg!("Advance"), stamp(*timestamp), Hue::Blue),
             Msg::Accept { records, .. } if records.is_empty() => {
                 MessageLabel::new("Renew", "", Hue::Gray).pulse()
             }
             Msg::Accept { .. } => MessageLabel::new("Accept", "", Hue::Teal),
             Msg::Accepted(..) => MessageLabel::new("Accepted", "", Hue::Teal).reply().pulse(),
             Msg::Apply { .. } => MessageLabel::new("Apply", "", Hue::Teal).pulse(),
-            Msg::RequestLease(_) => MessageLabel::new("Lease?", "", Hue::Violet),
+            Msg::RequestLease(_) => MessageLabel::new(msg!("Lease?"), "", Hue::Violet),
             Msg::GrantLease { .. } => MessageLabel::new("Grant", "", Hue::Violet).reply(),
             Msg::Reject(_) => MessageLabel::new("Reject", "", Hue::Red).reply(),
         }

@@ -116,9 +116,9 @@ impl ProtocolDisplay for Spark {
         match msg {
             Msg::Launch(task) => MessageLabel::new("Task", task.partition, hue(task.partition.rdd)),
             Msg::Done { task, .. } => MessageLabel::new("Done", task.partition, Hue::Green).reply(),
-            Msg::Fetch(block) => MessageLabel::new("Fetch", block.partition, Hue::Blue),
+            Msg::Fetch(block) => MessageLabel::new(msg!("Fetch"), block.partition, Hue::Blue),
             Msg::Block(_, rows) => MessageLabel::new("Rows", format_rows(rows), Hue::Blue).reply(),
-            Msg::NotFound(_) => MessageLabel::new("Not found", "", Hue::Red).reply(),
+            Msg::NotFound(_) => MessageLabel::new(msg!("Not found"), "", Hue::Red).reply(),
             Msg::FetchFailed(task, _) => MessageLabel::new("Failed", task.partition, Hue::Red).reply(),
             Msg::Checkpoint(partition, _) => MessageLabel::new("Checkpoint", partition, Hue::Pink),
             Msg::Checkpointed(partition) => MessageLabel::new("Stored", partition, Hue::Pink).reply(),

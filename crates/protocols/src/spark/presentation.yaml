@@ -57,6 +57,7 @@ sandbox:
   figures: { Lineage: graph }
   cast: { driver: { hidden: false } }
   layout: auto
+  words: { messages: { Launch: "Task {text}" } }
   requests:
     - { id: run, by: Driver, label: Run, run: collect }
   situations:

@@ -70,13 +70,13 @@ impl ProtocolDisplay for Swim {
         let summary = NodeSummary::new(role, Body::Server, hue)
             .mood(if suspects.is_empty() { Mood::Fine } else { Mood::Worried })
             .cells(names_cell("faulty", &faulty))
-            .cells(names_cell("suspects", &suspects))
+            .cells(names_cell(msg!("suspects"), &suspects))
             .cells(list)
             // A lesson about one member can show its entry alone.
             .cells(others().map(|id| Cell::tiles(cast.name(id), vec![tile(id)]).detail()))
             .cells(has_numbers.then(|| Cell::tiles("number", vec![own]).detail()))
             // While there is a suspect, show the time it has left to refute.
-            .timer_arc(if suspects.is_empty() { "period" } else { "expire" });
+            .timer_arc(if suspects.is_empty() { msg!("period") } else { msg!("expire") });
         let show_incarnation = knobs.detector == Detector::Swim && self.incarnation > 0;
         if show_incarnation { summary.epoch("incarnation", self.incarnation) } else { summary }
     }

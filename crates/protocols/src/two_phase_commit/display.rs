@@ -1,5 +1,6 @@
 //! Node summaries, message labels and observables.
 
+use faultline_i18n::translate;
 use faultline_model::prelude::*;
 use faultline_model::{EntryState, ScreenEntry};
 
@@ -93,12 +94,14 @@ impl ProtocolDisplay for TwoPhaseCommit {
             Msg::Ack { tx } => MessageLabel::new("acknowledge", tx, Hue::Gray).reply(),
             Msg::Inquire { tx } => MessageLabel::new("what was decided?", tx, Hue::Amber),
             Msg::TakeOver { tx, ballot } => {
-                MessageLabel::new("take over", format!("{tx}, ballot {ballot}"), Hue::Violet)
+                MessageLabel::new("take over", tr!("{tx}, ballot {ballot}"), Hue::Violet)
             }
             Msg::Promise { tx, accepted, .. } => {
                 let accepted = match accepted {
-                    None => "nothing accepted".to_owned(),
-                    Some((ballot, outcome)) => format!("accepted {} in {ballot}", outcome.verb()),
+                    None => tr!("nothing accepted").to_owned(),
+                    Some((ballot, outcome)) => {
+                        tr!("accepted {outcome} in {ballot}", outcome = translate(outcome.verb()))
+                    }
                 };
                 MessageLabel::new("promise", format!("{tx}, {accepted}"), Hue::Violet).reply()
             }
@@ -164,10 +167,12 @@ impl Coordinator {
         let latest = self.transactions.last_key_value().map(|(tx, latest)| {
             let total = latest.participants.len();
             let text = match latest.phase {
-                Phase::Voting => format!("votes {}/{total}", latest.yes_votes.len()),
-                Phase::Committed => format!("commit, acks {}/{total}", total - latest.unacknowledged.len()),
+                Phase::Voting => tr!("votes {count}/{total}", count = latest.yes_votes.len()),
+                Phase::Committed => {
+                    tr!("commit, acks {count}/{total}", count = total - latest.unacknowledged.len())
+                }
                 Phase::Aborted => "abort".to_owned(),
-                Phase::Proposing => "proposes commit".to_owned(),
+                Phase::Proposing => msg!("proposes commit").to_owned(),
             };
             Cell::new(&tx.to_string(), text)
         });
@@ -204,7 +209,7 @@ impl Participant {
         let log = log_cell(finished.chain(self.prepared.keys().map(|tx| (tx, "yes"))));
         let summary = match (self.prepared.first_key_value(), self.outcomes.values().next_back()) {
             (Some((tx, prepared)), _) => {
-                let delta_label = if prepared.delta < 0 { "set aside" } else { "expected" };
+                let delta_label = if prepared.delta < 0 { msg!("set aside") } else { msg!("expected") };
                 return NodeSummary::new("prepared", Body::Bank, Hue::Violet)
                     .padlock(true)
                     .mood(Mood::Busy)
@@ -227,8 +232,10 @@ impl ReplicatedCoordinator {
         let decree = self.decrees.last_key_value().map(|(tx, decree)| {
             let text = match (decree.decided, decree.accepted) {
                 (Some(outcome), _) => outcome.verb().to_owned(),
-                (None, Some((ballot, outcome))) => format!("accepted {} in {ballot}", outcome.verb()),
-                (None, None) => format!("promised {}", decree.promised),
+                (None, Some((ballot, outcome))) => {
+                    tr!("accepted {outcome} in {ballot}", outcome = translate(outcome.verb()))
+                }
+                (None, None) => tr!("promised {ballot}", ballot = decree.promised),
             };
             Cell::new(&tx.to_string(), text)
         });

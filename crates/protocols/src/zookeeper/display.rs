@@ -213,9 +213,9 @@ fn first_in_line(global: &GlobalState<'_, ZooKeeper>) -> Option<&'static str> {
     let (ZooKeeper::Client(client), is_up) = (global.node)(session.client) else { return None };
     Some(match client.lock {
         _ if !tree.is_open(session) => "expired",
-        Lock::Releasing { .. } => "leaving",
+        Lock::Releasing { .. } => msg!("leaving"),
         _ if !is_up || client.session != session => "crashed",
-        Lock::Held { .. } => "holding",
+        Lock::Held { .. } => msg!("holding"),
         _ => "waiting",
     })
 }

@@ -27,12 +27,18 @@ const TEMPLATE_METADATA: &str = "Project-Id-Version: Faultline\nMIME-Version: 1.
 /// Roles and values that protocols compute, and that [`stage_label`] therefore can't find. The stage translates
 /// them as it draws.
 const COMPUTED_WORDS: &[&str] = &[
+    "2 siblings",
+    "3 siblings",
+    "4 siblings",
     "all up",
     "awaiting ack",
     "deleted",
+    "egg",
+    "figs",
     "head",
     "lieutenant",
     "middle",
+    "old",
     "sender",
     "spare",
     "stub",
@@ -187,8 +193,9 @@ impl Messages {
     }
 }
 
-/// Returns the role, cell label or message verb at the start of a group of `arguments`, given the tokens `before`
-/// it. The stage translates these as it draws. Capitalized ones are names from the protocol's paper.
+/// Returns the role, cell, edge, timer or message verb at the start of a group of `arguments`, given the tokens `before`
+/// it. The stage translates these as it draws. Capitalized ones are names from the protocol's paper, unless `msg!`
+/// marks them.
 fn stage_label(before: &[TokenTree], arguments: TokenStream) -> Option<String> {
     let arguments: Vec<TokenTree> = arguments.into_iter().take(3).collect();
     let label = string_literal(arguments.first()?.clone())?;
@@ -196,7 +203,7 @@ fn stage_label(before: &[TokenTree], arguments: TokenStream) -> Option<String> {
         [.., TokenTree::Ident(name), TokenTree::Punct(_), TokenTree::Punct(_), TokenTree::Ident(_)] => {
             name == "NodeSummary" || name == "MessageLabel" || name == "Cell"
         }
-        [.., TokenTree::Ident(method)] => method == "cell",
+        [.., TokenTree::Ident(method)] => ["cell", "edge", "timer_arc"].iter().any(|name| method == name),
         _ => false,
     };
     // A role or verb that a `match` selects is paired with its appearance, as in `("waiting", Hue::Blue)`.
@@ -285,10 +292,14 @@ mod tests {
         let source = quote::quote! {
             let (role, hue) = ("waiting", Hue::Blue);
             NodeSummary::new("bank", body, hue).cell("balance", 1).cells(Cell::row("queue", cards));
+            summary.timer_arc("poll").edge("next", successor);
             (MessageLabel::new("pay", "text", hue), MessageLabel::new("Prepare", "", Hue::Blue), parse("knob"));
         };
         messages.scan("crates/protocols/src/example.rs", source);
-        assert_eq!(Vec::from_iter(messages.0.keys()), ["balance", "bank", "pay", "queue", "waiting"]);
+        assert_eq!(
+            Vec::from_iter(messages.0.keys()),
+            ["balance", "bank", "next", "pay", "poll", "queue", "waiting"]
+        );
     }
 
     #[test]
