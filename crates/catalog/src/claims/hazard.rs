@@ -73,8 +73,8 @@ impl Hazard {
 /// The crashes of a run so far, on which the hazards of its next action depend.
 #[derive(Clone, Debug, Default)]
 pub struct FaultHistory {
-    /// The nodes that have crashed, whether or not they have restarted.
-    crashed: Vec<NodeId>,
+    /// The nodes that have crashed or lied, whether or not they have recovered.
+    failed: Vec<NodeId>,
     down: Vec<NodeId>,
 }
 
@@ -83,9 +83,10 @@ impl FaultHistory {
     pub fn record(&mut self, action: &Action) {
         match action {
             Action::Crash(node) | Action::Kill(node) => {
-                self.crashed.push(*node);
+                self.failed.push(*node);
                 self.down.push(*node);
             }
+            Action::MakeByzantine(node, ..) => self.failed.push(*node),
             Action::Restart(node, _) => self.down.retain(|other| other != node),
             _ => {}
         }
@@ -134,7 +135,9 @@ impl FaultHistory {
                 vec![Hazard::Restart, Hazard::DiskLossOf(world.cast().role(*node).to_owned())]
             }
             Action::Corrupt(node) => vec![Hazard::DiskLossOf(world.cast().role(*node).to_owned())],
-            Action::MakeByzantine(..) => vec![Hazard::Byzantine],
+            Action::MakeByzantine(node, ..) => {
+                [vec![Hazard::Byzantine], self.failed_shares_with(*node, world.cast())].concat()
+            }
             Action::AddNode | Action::Remove(_) => vec![Hazard::Membership],
             Action::Sync(_)
             | Action::ProcessNext(_)
@@ -170,15 +173,19 @@ impl FaultHistory {
         if self.lacks_majority(node, 1, cast) {
             hazards.push(Hazard::MajorityDown);
         }
-        hazards.extend(failed_shares(cast, |id| id == node || self.crashed.contains(&id)));
+        hazards.extend(self.failed_shares_with(node, cast));
         hazards
+    }
+
+    fn failed_shares_with(&self, node: NodeId, cast: &Cast) -> Vec<Hazard> {
+        failed_shares(cast, |id| id == node || self.failed.contains(&id))
     }
 }
 
-/// Returns a [`Hazard::FailedOneIn`] for each share that the traitors and the crashed servers reach together.
-fn failed_shares(cast: &Cast, has_crashed: impl Fn(NodeId) -> bool) -> Vec<Hazard> {
+/// Returns a [`Hazard::FailedOneIn`] for each share that the traitors and the faulty servers reach together.
+fn failed_shares(cast: &Cast, is_faulty: impl Fn(NodeId) -> bool) -> Vec<Hazard> {
     let servers = || ["server", "replica", "traitor"].into_iter().flat_map(|role| cast.of_role(role));
-    let has_failed = |id: &NodeId| has_crashed(*id) || cast.role(*id) == "traitor";
+    let has_failed = |id: &NodeId| is_faulty(*id) || cast.role(*id) == "traitor";
     let (failed, total) = (servers().filter(has_failed).count(), servers().count());
     (1..=3).filter(|one_in| failed > 0 && one_in * failed >= total).map(Hazard::FailedOneIn).collect()
 }

@@ -257,6 +257,15 @@ fn only_the_faults_that_a_protocol_excludes_break_an_assumption() {
 }
 
 #[test]
+fn a_server_that_starts_lying_counts_as_faulty() {
+    let mut demo = Demo::new("pbft");
+    demo.run("lie S1 two-faced");
+    assert_eq!(demo.broken(), "");
+    demo.run("lie S2 two-faced");
+    assert!(demo.broken().contains("fewer than a third"));
+}
+
+#[test]
 fn a_slower_network_is_a_delay_but_a_return_to_normal_is_not() {
     let (mut demo, node) = (Demo::new("lease-lock"), NodeId(0));
     demo.run("tune latency to constant 1ms");
