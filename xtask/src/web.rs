@@ -6,28 +6,32 @@ pub mod trunk;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::mpsc;
 use std::thread;
 
 use anyhow::{Context, Result, bail};
 
-use crate::pages::{self, Generator};
+use crate::pages::{Content, Generator};
 use crate::progress::{Progress, Stage};
 use crate::provenance::is_plain_url;
 use crate::setup::{self, Prerequisite, TARGET, Tool};
 use crate::shell::{self, cargo, in_ci, program, remove_dir, root, target_dir};
 
+/// The name of the page generator's binary.
+const GENERATOR: &str = "page-generator";
+
 const DEVELOPMENT_STAGES: &[Stage] = &[
     Stage { name: "Downloading crates", typical_seconds: 10.0 },
     Stage { name: "Compiling the app", typical_seconds: 440.0 },
     Stage { name: "Generating bindings", typical_seconds: 30.0 },
-    Stage { name: "Generating pages and pictures", typical_seconds: 30.0 },
+    Stage { name: "Generating pages and pictures", typical_seconds: 5.0 },
 ];
 
 const RELEASE_STAGES: &[Stage] = &[
     Stage { name: "Downloading crates", typical_seconds: 10.0 },
     Stage { name: "Compiling the app", typical_seconds: 840.0 },
     Stage { name: "Generating bindings and splitting the app", typical_seconds: 280.0 },
-    Stage { name: "Generating pages, pictures and solutions", typical_seconds: 180.0 },
+    Stage { name: "Generating pages, pictures and solutions", typical_seconds: 120.0 },
 ];
 
 /// The arguments of `cargo xtask build`.
@@ -47,7 +51,7 @@ pub struct Args {
 
 /// Installs any missing tools and builds the site into `dist/`.
 pub fn run(args: &Args) -> Result<()> {
-    if args.pages_only { generate_site(args) } else { build(args) }
+    if args.pages_only { assemble_site(args, generate_content(args.release)?) } else { build(args) }
 }
 
 /// Prints the download sizes of the last release build.
@@ -82,29 +86,40 @@ fn build(args: &Args) -> Result<()> {
     if let Some(site) = args.site.as_ref().filter(|site| !is_valid(site)) {
         bail!("--site {site}: expected an absolute URL ending in /, such as https://example.org/faultline/");
     }
-    let tools = if args.release { setup::RELEASE_TOOLS } else { setup::BUILD_TOOLS };
     let progress = Progress::start(stages(args.release));
     prepare()?;
 
+    // The page generator is compiled well before the app, whose last steps use only one core.
+    let (generator_sender, generator_ready) = mpsc::channel();
+    let content = thread::scope(|scope| {
+        let content = scope.spawn(move || {
+            generator_ready.recv().context("the page generator wasn't compiled")?;
+            generate_content(args.release)
+        });
+        build_app(args.release, &progress, move || _ = generator_sender.send(()))?;
+        progress.next_stage();
+        content.join().expect("generating content doesn't panic")
+    })?;
+    assemble_site(args, content)?;
+    progress.finish();
+    println!("The site is in dist/.");
+    Ok(())
+}
+
+/// Builds the app into [`app_dir`]. Calls `on_generator` as soon as the page generator can run.
+fn build_app(release: bool, progress: &Progress, on_generator: impl FnMut()) -> Result<()> {
+    let tools = if release { setup::RELEASE_TOOLS } else { setup::BUILD_TOOLS };
     progress.next_stage();
     let splitter = thread::scope(|scope| {
         let tools =
-            scope.spawn(|| setup::ensure(tools).and_then(|()| args.release.then(build_splitter).transpose()));
-        compile::run(args.release, args.release, &progress)
+            scope.spawn(|| setup::ensure(tools).and_then(|()| release.then(build_splitter).transpose()));
+        compile::run(release, release, progress, on_generator)
             .and(tools.join().expect("installing tools doesn't panic"))
     })?;
 
     progress.next_stage();
-    trunk::run(args.release)?;
-    if let Some(splitter) = splitter {
-        shell::run(program(splitter).arg("split").arg(app_dir(args.release)))?;
-    }
-
-    progress.next_stage();
-    generate_site(args)?;
-    progress.finish();
-    println!("The site is in dist/.");
-    Ok(())
+    trunk::run(release)?;
+    splitter.map_or(Ok(()), |splitter| shell::run(program(splitter).arg("split").arg(app_dir(release))))
 }
 
 /// Downloads what compiling needs. These steps are the likeliest to fail on a new machine, so they come first.
@@ -125,13 +140,28 @@ fn app_dir(release: bool) -> PathBuf {
     output_dir(release).join("app")
 }
 
-/// Generates the site from the last [`build`]'s app and the current lessons, styles and scripts. If that fails, `dist/`
-/// is left as it was.
-fn generate_site(args: &Args) -> Result<()> {
-    let (staging, dist) = (root().join("dist.new"), root().join("dist"));
+/// Returns the directory in which the site is put together, so that a failed build leaves `dist/` as it was.
+fn staging_dir() -> PathBuf {
+    root().join("dist.new")
+}
+
+fn generator(release: bool) -> Generator {
+    Generator { module: output_dir(release).join(GENERATOR).with_extension("wasm") }
+}
+
+/// Starts a new site from the current lessons and scripts.
+fn generate_content(release: bool) -> Result<Content> {
+    let staging = staging_dir();
     remove_dir(&staging)?;
+    fs::create_dir_all(&staging)?;
+    Content::generate(&staging, &generator(release), release)
+}
+
+/// Adds the last [`build`]'s app to `content`, and replaces `dist/` with the result.
+fn assemble_site(args: &Args, content: Content) -> Result<()> {
+    let (staging, dist) = (staging_dir(), root().join("dist"));
     copy_dir(&app_dir(args.release), &staging)?;
-    generate_pages(&staging, args.release, args.site.as_deref())?;
+    content.finish(&staging, args.site.as_deref())?;
     remove_dir(&dist)?;
     fs::rename(&staging, &dist)?;
     if args.release {
@@ -139,12 +169,6 @@ fn generate_site(args: &Args) -> Result<()> {
         shell::run(program("node").arg(root().join("xtask/src/pack.mjs")).arg(dist))?;
     }
     Ok(())
-}
-
-/// Turns Trunk's output in `dir` into the site.
-fn generate_pages(dir: &Path, release: bool, site_url: Option<&str>) -> Result<()> {
-    let generator = Generator { module: output_dir(release).join("page-generator.wasm") };
-    pages::run(dir, &generator, release, site_url)
 }
 
 fn copy_dir(from: &Path, to: &Path) -> Result<()> {

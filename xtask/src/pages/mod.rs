@@ -94,42 +94,56 @@ impl Page {
     }
 }
 
-/// Turns `dist`, a copy of the built app, into the site. `site_url` is where it will be published, if known.
-pub fn run(dist: &Path, generator: &Generator, release: bool, site_url: Option<&str>) -> Result<()> {
-    let provenance = Provenance::detect();
-    let (manifest, modules) = thread::scope(|scope| {
-        let modules = scope.spawn(|| modules::bundle(dist));
-        (generator.write_pages(dist, release, &provenance), modules.join().expect("bundling doesn't panic"))
-    });
-    let (manifest, mut chunks) = (manifest?, Chunks::new());
-    if dist.join(CHUNKS_FILE).exists() {
-        chunks = serde_json::from_slice(&fs::read(dist.join(CHUNKS_FILE))?)?;
-        fs::remove_file(dist.join(CHUNKS_FILE))?;
-    }
-    if release {
-        // Searching takes too long to repeat on every save, so only a release build has solutions.
-        generator.solve_tasks(dist)?;
-    }
-    generator.draw_pictures(dist, None, release)?;
-    for catalog in locales::compile(dist, &manifest.static_messages)? {
-        generator.draw_pictures(dist, Some(&catalog), release)?;
-    }
-    write_documents(dist, &manifest, &modules?, &chunks, release, &provenance, site_url)?;
-    println!("  {} pages", manifest.pages.len() + 1);
-    Ok(())
+/// The part of the site that doesn't depend on the app, and so can be generated while the app is being built.
+pub struct Content {
+    manifest: Manifest,
+    /// The script that [`modules::bundle`] returned.
+    modules: String,
+    provenance: Provenance,
+    release: bool,
 }
 
-/// Writes the HTML documents, and the styles and scripts that they load. `modules` is the script that
-/// [`modules::bundle`] returned.
-fn write_documents(
-    dist: &Path,
-    Manifest { pages, not_found, .. }: &Manifest,
-    modules: &str,
-    chunks: &Chunks,
-    release: bool,
-    provenance: &Provenance,
-    site_url: Option<&str>,
-) -> Result<()> {
+impl Content {
+    /// Writes the data files, pictures, message catalogs and JavaScript modules to `dist`.
+    pub fn generate(dist: &Path, generator: &Generator, release: bool) -> Result<Content> {
+        let provenance = Provenance::detect();
+        let (manifest, modules) = thread::scope(|scope| {
+            let modules = scope.spawn(|| modules::bundle(dist));
+            (
+                generator.write_pages(dist, release, &provenance),
+                modules.join().expect("bundling doesn't panic"),
+            )
+        });
+        let (manifest, modules) = (manifest?, modules?);
+        if release {
+            // Searching takes too long to repeat on every save, so only a release build has solutions.
+            generator.solve_tasks(dist)?;
+        }
+        generator.draw_pictures(dist, None, release)?;
+        for catalog in locales::compile(dist, &manifest.static_messages)? {
+            generator.draw_pictures(dist, Some(&catalog), release)?;
+        }
+        Ok(Content { manifest, modules, provenance, release })
+    }
+
+    /// Completes the site in `dist`, which must also hold the built app by now. `site_url` is where it will be
+    /// published, if known.
+    pub fn finish(self, dist: &Path, site_url: Option<&str>) -> Result<()> {
+        let mut chunks = Chunks::new();
+        if dist.join(CHUNKS_FILE).exists() {
+            chunks = serde_json::from_slice(&fs::read(dist.join(CHUNKS_FILE))?)?;
+            fs::remove_file(dist.join(CHUNKS_FILE))?;
+        }
+        write_documents(dist, &self, &chunks, site_url)?;
+        println!("  {} pages", self.manifest.pages.len() + 1);
+        Ok(())
+    }
+}
+
+/// Writes the HTML documents, and the styles and scripts that they load.
+fn write_documents(dist: &Path, content: &Content, chunks: &Chunks, site_url: Option<&str>) -> Result<()> {
+    let Content { manifest: Manifest { pages, not_found, .. }, modules, provenance, .. } = content;
+    let release = content.release;
     let index = dist.join("index.html");
     let html = fs::read_to_string(&index).with_context(|| format!("failed to read {}", index.display()))?;
     let style = assets::bundle_styles(&root().join("style"), dist, "style", |_| true)?;

@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use xtask::files::walk;
 
-use super::{TARGET, enable_splitting, profile};
+use super::{GENERATOR, TARGET, enable_splitting, profile};
 use crate::artifacts;
 use crate::progress::Progress;
 use crate::shell::{capture, cargo};
@@ -14,8 +14,9 @@ use crate::shell::{capture, cargo};
 /// The size of our own source code that takes as long to compile as the average third-party crate, in bytes.
 const DEPENDENCY_WEIGHT: u64 = 25_000;
 
-/// Compiles both programs with the flags that Trunk uses, so that it finds the app up to date.
-pub fn run(release: bool, is_split: bool, progress: &Progress) -> Result<()> {
+/// Compiles both programs with the flags that Trunk uses, so that it finds the app up to date. Calls `on_generator`
+/// once the page generator is compiled.
+pub fn run(release: bool, is_split: bool, progress: &Progress, mut on_generator: impl FnMut()) -> Result<()> {
     let mut pending = package_weights()?;
     let total = pending.values().sum::<u64>() as f64;
     let mut command = cargo();
@@ -24,6 +25,9 @@ pub fn run(release: bool, is_split: bool, progress: &Progress) -> Result<()> {
         enable_splitting(&mut command);
     }
     artifacts::build(&mut command, |artifact| {
+        if artifact.target.name == GENERATOR {
+            on_generator();
+        }
         if let Some(weight) = pending.remove(&artifact.target.name.replace('-', "_")) {
             let share = weight as f64 / total;
             if artifact.fresh { progress.skip(share) } else { progress.advance(share) }

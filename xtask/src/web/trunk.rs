@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result};
 use xtask::files::walk;
 
-use super::{app_dir, compile, enable_splitting, generate_pages, prepare, stages};
-use crate::pages::with_head;
+use super::{app_dir, compile, enable_splitting, generator, prepare, stages};
+use crate::pages::{Content, with_head};
 use crate::progress::Progress;
 use crate::shell::{self, program, root, target_dir, tools_dir};
 
@@ -66,7 +66,7 @@ pub fn run_hook(hook: Hook) -> Result<()> {
             let progress = Progress::start(&stages(release)[..PRE_BUILD_STAGES]);
             prepare()?;
             progress.next_stage();
-            compile::run(release, false, &progress)
+            compile::run(release, false, &progress, || ())
         }
         Hook::PostBuild => finish_site(
             &PathBuf::from(variable("TRUNK_STAGING_DIR")?),
@@ -84,7 +84,7 @@ fn finish_site(staging: &Path, release: bool, public_url: &str) -> Result<()> {
     let mut html = fs::read_to_string(&index)?.replace(&base(public_url), &base("./"));
     let reload_script = take_reload_script(&mut html);
     fs::write(index, html)?;
-    generate_pages(staging, release, None)?;
+    Content::generate(staging, &generator(release), release)?.finish(staging, None)?;
 
     let Some(script) = reload_script else { return Ok(()) };
     fs::write(staging.join(RELOAD_SCRIPT), script)?;
