@@ -127,3 +127,15 @@ test('invalid actions are rejected with a reason and change nothing', async ({ p
   }
   expect(await player.view()).toEqual(before);
 });
+
+test('the first move starts an embed, but never ends a pause that the learner chose', async ({ page, player }) => {
+  await page.goto('embed/free/raft/');
+  await player.ready();
+  await expect(player.button('Play')).toBeVisible();
+  await player.handle('Add item').click();
+  await player.press('Pause');
+  await player.tool('Crash server').click();
+  await player.handle('Crash S2').click();
+  await expect(player.handle('Restart S2')).toBeVisible();
+  await expect(player.button('Play')).toBeVisible();
+});

@@ -86,8 +86,11 @@ fn start(definition: Definition, info: &ProtocolInfo, restored: Option<SavedRun>
     if !is_own && !url.workbench {
         sandbox.player.enter_at(run.cursor());
     }
-    let stays_paused = is_own || is_embedded || url.present || url.startup.position.is_some();
-    playback.set_playing(!stays_paused && sandbox.plays_by_itself());
+    let is_new_run = !is_own && url.startup.position.is_none();
+    playback.set_playing(is_new_run && !is_embedded && !url.present && sandbox.plays_by_itself());
+    if is_new_run && (is_embedded || url.present) {
+        playback.await_move();
+    }
     saved_run::keep(restored);
     sandbox
 }
