@@ -13,7 +13,7 @@ const read = (name: string) => readFileSync(join(site, name));
  * The most that a lesson may download, in kilobytes after Brotli compression. Only the first lesson is held to the target
  * in docs/performance.md. The other limits are just above the largest downloads, to keep those from growing.
  */
-const LIMITS_KB = { firstLesson: 592, protocol: 670, systemModel: 760 };
+const LIMITS_KB = { firstLesson: 588, protocol: 670, systemModel: 760 };
 
 /**
  * Returns a lesson's HTML, the typeface, and the files that the HTML references, except the full stylesheet,
