@@ -161,7 +161,11 @@ test.describe('on a touch screen', () => {
         .map((angle) => ({ x: x + width / 2 + 38 * Math.sin(angle), y: y + height / 2 + 38 * Math.cos(angle) }));
       return around.find(({ x, y }) => !document.elementFromPoint(x, y)!.closest('.handle:not([id^=link-])'))!;
     });
-    await page.touchscreen.tap(miss.x, miss.y);
+    // Chromium would move a real touch onto the nearest button by itself.
+    await page.evaluate(({ x, y }) => {
+      const touch = { clientX: x, clientY: y, pointerType: 'touch', isPrimary: true, detail: 1, bubbles: true };
+      for (const type of ['pointerdown', 'pointerup', 'click']) document.elementFromPoint(x, y)!.dispatchEvent(new PointerEvent(type, touch));
+    }, miss);
     await player.finishRun();
     await expect(request).toBeVisible();
     release();
