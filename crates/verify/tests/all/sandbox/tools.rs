@@ -27,7 +27,14 @@ impl Bench {
     fn new(sandbox: &Sandbox, nodes: u16) -> Bench {
         let lesson = adapt(sandbox, &sandbox.resize(&sandbox.scenario(0), nodes));
         let mut timeline = setup(&lesson);
-        requests(&lesson, &timeline).into_iter().for_each(|request| _ = timeline.act(request));
+        let mut requests = requests(&lesson, &timeline);
+        if requests.is_empty() {
+            // A new protocol has no buttons yet, only the examples under "Request…".
+            let world = timeline.world();
+            let example = |node| Some(Action::Invoke(node, world.forms(node).first()?.example.clone()));
+            requests.extend(world.cast().iter().find_map(|(node, _)| example(node)));
+        }
+        requests.into_iter().for_each(|request| _ = timeline.act(request));
         Bench { timeline, casting: lesson.casting_at(0), clocks: ClockUse::of(sandbox) }
     }
 
