@@ -39,7 +39,7 @@ test('showing and leaving the run of an answer preserves focus', async ({ page, 
   await player.lesson.getByRole('button', { name: 'No', exact: true }).click();
   await expect(player.liveRegion).toContainText('Right.');
   for (const name of ['Details', 'This step', 'Run it']) await player.button(name).press('Enter');
-  await expect(player.liveRegion).toHaveText('The run went as expected.');
+  await expect(player.liveRegion).toContainText('The run went as expected.');
   await expect(player.button('Details')).toBeFocused();
   await player.button('Back to my run').press('Enter');
   await expect(player.primaryButton).toBeFocused();

@@ -12,7 +12,7 @@ test('changing a knob restarts the run and announces it', { tag: '@core' }, asyn
   await player.openSandbox('raft', '?at=40');
   expect((await player.view()).event).toBe(40);
   await player.setKnob('Election min', '200ms');
-  await expect(player.liveRegion).toHaveText('election-min is 200ms. The run has restarted.');
+  await expect(player.liveRegion).toContainText('election-min is 200ms. The run has restarted.');
   expect((await player.view()).event).toBe(0);
   const run = await player.call<{ scenario: { set: [string, string][] } }>('run');
   expect(run.scenario.set).toContainEqual(['election-min', '200ms']);
@@ -26,7 +26,7 @@ test('changing a knob restarts the run and announces it', { tag: '@core' }, asyn
   await player.call('step', 40);
   expect(await player.digest()).not.toBe(changed);
   await player.setKnob('Seed', '43');
-  await expect(player.liveRegion).toHaveText('Seed 43. The run has restarted.');
+  await expect(player.liveRegion).toContainText('Seed 43. The run has restarted.');
 });
 
 test('node menu actions inject their faults', { tag: '@core' }, async ({ player }) => {

@@ -89,7 +89,7 @@ test('P and F highlight the causal past and future, and Escape clears them', asy
   await openDiagram(player, '?at=60');
   await marker(player, 40).focus();
   await page.keyboard.press('p');
-  await expect(player.liveRegion).toHaveText(/^Event 40: \d+ events? happened before it, \d+ after it; \d+ concurrent with it\.$/);
+  await expect(player.liveRegion).toContainText(/Event 40: \d+ events? happened before it, \d+ after it; \d+ concurrent with it\.$/);
   await expect(player.spacetime.locator('.cone.past')).toHaveCount(1);
   await expect(tool(player, /^Causal past/)).toHaveAttribute('aria-pressed', 'true');
   await page.keyboard.press('f');
@@ -115,7 +115,7 @@ test('finds and announces the causal path between two events', async ({ page, pl
   await page.keyboard.press('Enter');
   await marker(player, a.number).focus();
   await page.keyboard.press('t');
-  await expect(player.liveRegion).toHaveText(
+  await expect(player.liveRegion).toContainText(
     `Event ${timer.number} happened before event ${a.number} via 1 message: RequestVote ${timer.node}→${a.node} (event ${a.number}).`,
   );
   await expect(player.spacetime.locator('.causal-path')).toHaveCount(1);
@@ -124,7 +124,7 @@ test('finds and announces the causal path between two events', async ({ page, pl
   await page.keyboard.press('Enter');
   await tool(player, /^Path/).click();
   await marker(player, b.number).click();
-  await expect(player.liveRegion).toHaveText(
+  await expect(player.liveRegion).toContainText(
     `Events ${a.number} and ${b.number} are concurrent: neither happened before the other.`,
   );
   await expect(player.spacetime.locator('.causal-path')).toHaveCount(0);
@@ -139,7 +139,7 @@ test('lanes can be reordered and collapsed by keyboard', async ({ page, player }
   await page.keyboard.press('Shift+ArrowDown');
   await expect.poll(async () => (await laneY('S1')) > (await laneY('S2'))).toBe(true);
   await expect(lane('S1')).toBeFocused();
-  await expect(player.liveRegion).toHaveText(/^Lane S1: 2 of \d\.$/);
+  await expect(player.liveRegion).toContainText(/Lane S1: 2 of \d\.$/);
   await page.keyboard.press('ArrowUp');
   await expect(lane('S2')).toBeFocused();
   await expect(lane('S2')).toHaveAttribute('aria-expanded', 'true');
@@ -177,7 +177,7 @@ test('vector timestamps are shown and announced', async ({ page, player }) => {
   await openDiagram(player, '?at=12');
   await marker(player, 12).focus();
   await page.keyboard.press('v');
-  await expect(player.liveRegion).toHaveText(/^Vector timestamp: S1 \d+, S2 \d+, /);
+  await expect(player.liveRegion).toContainText(/Vector timestamp: S1 \d+, S2 \d+, /);
   await expect(player.spacetime.locator('.note.vector').first()).toHaveText(/^\[\d+( \d+)+\]$/);
 });
 

@@ -180,6 +180,6 @@ impl CurrentRun {
     /// Announces the event at the cursor to screen readers.
     pub(super) fn announce_event(self) {
         let sentence = untrack(|| self.narration()).map(|narration| narration.text);
-        announce(sentence.unwrap_or_else(|| tr!("The start of the run").to_owned()));
+        announce_narration(sentence.unwrap_or_else(|| tr!("The start of the run").to_owned()));
     }
 }

@@ -2,15 +2,22 @@
 //!
 //! A document has one list of notices and one live region, so any code can write to them without a context.
 
+use std::cell::Cell;
 use std::rc::Rc;
+use std::time::Duration;
 
 use super::widgets::Icon;
 use super::*;
 
 /// The maximum number of notices visible at the same time.
 const MAX_NOTICES: usize = 8;
+/// The time for which announcements are added to the live region instead of replacing its text.
+const BATCH_DURATION: Duration = Duration::from_millis(150);
+/// The number of texts that a batch keeps. Skipping to the end of a run can produce hundreds.
+const MAX_BATCH_TEXTS: usize = 6;
 
 thread_local! {
+    static BATCH: Cell<Option<Batch>> = const { Cell::new(None) };
     static ANNOUNCEMENT: RwSignal<String> = RwSignal::global(String::new());
     /// The visible notices, oldest first. Their texts are distinct.
     static NOTICES: RwSignal<Vec<Notice>> = RwSignal::global(vec![]);
@@ -32,14 +39,54 @@ struct Notice {
     retry: Option<Rc<dyn Fn()>>,
 }
 
-/// Announces `text` to screen readers.
-pub fn announce(text: impl Into<String>) {
-    ANNOUNCEMENT.with(RwSignal::clone).set(make_distinct(&last_announcement(), text.into()));
+/// Announcements so close together that a screen reader would miss all but the last.
+#[derive(Default)]
+struct Batch {
+    /// The description of the latest event, which the other texts usually comment on.
+    event: String,
+    texts: Vec<String>,
 }
 
-/// Returns the text of the live region. Not reactive.
-pub fn last_announcement() -> String {
-    ANNOUNCEMENT.with(RwSignal::clone).get_untracked()
+impl Batch {
+    fn add(&mut self, text: String) {
+        self.texts.retain(|other| *other != text);
+        self.texts.push(text);
+        if self.texts.len() > MAX_BATCH_TEXTS {
+            self.texts.remove(0);
+        }
+    }
+
+    fn text(&self) -> String {
+        let mut all = self.event.clone();
+        for text in self.texts.iter().filter(|text| **text != self.event) {
+            if !all.is_empty() {
+                all.push_str(if all.ends_with(['.', '!', '?']) { " " } else { ". " });
+            }
+            all.push_str(text);
+        }
+        all
+    }
+}
+
+/// Announces `text` to screen readers, after anything else that has just been announced.
+pub fn announce(text: impl Into<String>) {
+    update_batch(Batch::add, text.into());
+}
+
+/// Announces an event of the run. It replaces the previous event, but no other announcement.
+pub fn announce_narration(text: String) {
+    update_batch(|batch, text| batch.event = text, text);
+}
+
+fn update_batch(update: fn(&mut Batch, String), text: String) {
+    let mut batch = BATCH.take().unwrap_or_else(|| {
+        set_timeout(|| BATCH.set(None), BATCH_DURATION);
+        Batch::default()
+    });
+    update(&mut batch, text);
+    let region = ANNOUNCEMENT.with(RwSignal::clone);
+    region.set(make_distinct(&region.get_untracked(), batch.text()));
+    BATCH.set(Some(batch));
 }
 
 /// Shows and announces a notice. It replaces any with the same text, or the oldest if the list is full.
@@ -112,7 +159,16 @@ fn make_distinct(previous: &str, text: String) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::make_distinct;
+    use super::{Batch, make_distinct};
+
+    #[test]
+    fn simultaneous_announcements_are_each_spoken_once() {
+        let mut batch = Batch { event: "S1 crashes.".to_owned(), texts: vec![] };
+        for text in ["S1 crashes.", "No leader: met", "Done.", "Done."] {
+            batch.add(text.to_owned());
+        }
+        assert_eq!(batch.text(), "S1 crashes. No leader: met. Done.");
+    }
 
     #[test]
     fn repeated_announcement_changes_live_region() {

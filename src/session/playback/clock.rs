@@ -124,7 +124,7 @@ impl Clock {
         });
         let is_hovering = self.hover.is_some_and(|(_, ms)| ms < MAX_HOVER_MS);
         let delta_ms = if is_hovering { delta_ms * AIMING_SPEED_FACTOR } else { delta_ms };
-        let (old_narration, old_announcement) = (playback.run.view().because.clone(), last_announcement());
+        let old_narration = playback.run.view().because.clone();
         if playback.controller.send(Input::Tick(delta_ms)).is_none() {
             playback.pause();
         }
@@ -132,9 +132,7 @@ impl Clock {
         if self.since_announcement_ms >= GUIDED_ANNOUNCE_INTERVAL_MS && narration != old_narration {
             self.since_announcement_ms = 0.0;
             let Some(sentence) = narration.map(|narration| narration.text) else { return };
-            // Don't drown out a note that the controller announced in this frame.
-            let note = Some(last_announcement()).filter(|note| *note != old_announcement).unwrap_or_default();
-            announce(format!("{sentence} {}", note.trim()).trim());
+            announce_narration(playback.run.names().in_text(&sentence));
         }
     }
 }
