@@ -131,10 +131,11 @@ impl RunEditor {
         act: impl FnOnce(&mut Timeline) -> Result<(), SessionError>,
     ) -> Result<(), SessionError> {
         let time = Time(self.publisher.time_us.get_untracked() as u64);
+        let before = untrack(|| self.run.view());
         self.publisher.edit(|engine| engine.intervene(time, act)).ok_or_else(SessionError::no_run)??;
         self.controller.send(Input::Event);
         self.publisher.publish_and_sync_time();
-        self.run.announce_event();
+        self.run.announce_move(&before);
         Ok(())
     }
 

@@ -168,18 +168,24 @@ impl CurrentRun {
         self.with_timeline(|timeline| self.names().narrate(timeline, number))?
     }
 
-    /// Describes the event at the cursor, in the lesson's words unless Details is open.
-    pub fn narration(self) -> Option<Narration> {
-        if self.publisher.shows_details.get() {
-            self.narrate(self.cursor())
-        } else {
-            self.view().because.clone()
-        }
-    }
-
     /// Announces the event at the cursor to screen readers.
     pub(super) fn announce_event(self) {
-        let sentence = untrack(|| self.narration()).map(|narration| narration.text);
-        announce_narration(sentence.unwrap_or_else(|| tr!("The start of the run").to_owned()));
+        announce_narration(untrack(|| self.spoken_event(None)));
+    }
+
+    /// Announces the intervention at the cursor, given the view before it.
+    pub(super) fn announce_move(self, before: &WorldView) {
+        announce(untrack(|| self.spoken_event(before.because.as_ref())));
+    }
+
+    /// Describes the event at the cursor. If the lesson has no words for it, or only repeats `stale`, uses the simulator's.
+    fn spoken_event(self, stale: Option<&Narration>) -> String {
+        let narration = match &self.view().because {
+            _ if self.publisher.shows_details.get() => self.narrate(self.cursor()),
+            Some(own) if Some(own) != stale => return self.names().in_text(&own.text),
+            _ if self.cursor() > self.publisher.start_cursor.get() => self.narrate(self.cursor()),
+            _ => None,
+        };
+        narration.map_or_else(|| tr!("The start of the run").to_owned(), |narration| narration.text)
     }
 }
