@@ -293,6 +293,7 @@ impl TaskState {
         let after = if loses { vec![] } else { available(&next, &self.rules, Some(&chosen)) };
         let handles = self.rules.handles(next.world(), &after.iter().map(|it| it.open).collect::<Vec<_>>());
         self.turn = Turn::Playing { before: self.moves().to_vec(), after, handles };
+        cx.show(Feedback::Announcement(chosen.label.clone()));
         self.made.push((chosen, start));
         self.hints.move_to(self.position());
         self.earn_goals(goals, cx, &mut next);

@@ -13,7 +13,8 @@ use crate::rehearsal::Driver;
 use crate::runner::Phase;
 use crate::task::{Adviser, Inquiry, solve};
 use crate::{
-    AttemptInput, Command, DialInput, Input, Navigation, PlaygroundInput, PrimaryAction, RunId, Touch,
+    AttemptInput, Command, DialInput, Feedback, Input, Navigation, PlaygroundInput, PrimaryAction, RunId,
+    Touch,
 };
 
 const S1: NodeId = NodeId(0);
@@ -62,6 +63,16 @@ impl Driver {
     pub(super) fn has_met(&self, goal: &str) -> bool {
         self.player.settled_runner().goal_cost(goal).is_some()
     }
+}
+
+#[test]
+fn a_move_that_does_not_win_is_announced() {
+    let mut driver = open(0);
+    let (chosen, transport) = (driver.player.task().unwrap().moves()[0].clone(), driver.transport());
+    let commands = driver.player.update(Touch::Use(chosen.open).into(), &driver.timeline, transport);
+    let is_label =
+        |it: &Command| matches!(it, Command::Show(Feedback::Announcement(text)) if *text == chosen.label);
+    assert!(!chosen.label.is_empty() && commands.iter().any(is_label));
 }
 
 #[test]
