@@ -65,11 +65,30 @@ pub fn Goals(player: LessonPlayer, goals: Vec<Goal>, phase: Memo<Phase>) -> impl
 #[component]
 pub fn Checklist(player: LessonPlayer, goal: usize, conditions: Vec<String>) -> impl IntoView {
     let run = use_run();
-    let ticks = Memo::new(move |_| {
+    let ticks: Memo<Vec<Option<bool>>> = Memo::new(move |_| {
         let ticks = player.read(|it| run.with_timeline(|timeline| it.checklist(goal, timeline)));
         ticks.into_iter().flatten().map(|is_met| is_met.then_some(true)).collect()
     });
+    let (names, step) = (conditions.clone(), player.place().1);
+    effect(move |before: Option<Vec<Option<bool>>>| {
+        let now = ticks.get();
+        // The next step's ticks can arrive before this list is removed.
+        if let Some(before) = before.filter(|_| player.place().1 == step) {
+            describe_changes(&names, &before, &now).into_iter().for_each(announce);
+        }
+        now
+    });
     checklist(conditions, ticks)
+}
+
+/// Returns the name and new state of each condition that has changed.
+fn describe_changes(names: &[String], before: &[Option<bool>], now: &[Option<bool>]) -> Vec<String> {
+    let changed = names.iter().zip(before.iter().zip(now)).filter(|(_, (before, now))| before != now);
+    changed.map(|(name, (_, now))| format!("{name}: {}", describe_tick(*now))).collect()
+}
+
+fn describe_tick(tick: Option<bool>) -> &'static str {
+    if tick == Some(true) { tr!("met") } else { tr!("not met") }
 }
 
 /// A slider's aims, each ticked while the frame on the stage meets it, and crossed out if the run ends without.
@@ -91,7 +110,7 @@ pub fn checklist(items: Vec<String>, ticks: Memo<Vec<Option<bool>>>) -> View {
     let item = move |(index, text): (usize, String)| {
         let tick = Memo::new(move |_| ticks.with(|ticks| ticks.get(index).copied().flatten()));
         let (is_met, is_missed) = (move || tick.get() == Some(true), move || tick.get() == Some(false));
-        let state = move || if is_met() { tr!("met") } else { tr!("not met") };
+        let state = move || describe_tick(tick.get());
         view! { <li class:ticked=is_met class:missed=is_missed>{text}<span class="sr">": "{state}</span></li> }
     };
     let items = items.into_iter().enumerate().map(item).collect_view();
@@ -161,5 +180,17 @@ pub fn AttemptFeedback(player: LessonPlayer) -> impl IntoView {
         let (feedback, is_exploring) = feedback.get()?;
         let verdict = (!is_exploring).then(|| view! { <b>{tr!("Not quite.")}</b>" " });
         Some(view! { <p class="lesson-said">{verdict}{line(&feedback)}</p> })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::describe_changes;
+
+    #[test]
+    fn only_changed_conditions_are_announced() {
+        let (names, met) = (["Sent", "Lost", "Waiting"].map(str::to_owned), Some(true));
+        let changes = describe_changes(&names, &[met, None, met], &[met, met, None]);
+        assert_eq!(changes, ["Lost: met", "Waiting: not met"]);
     }
 }
