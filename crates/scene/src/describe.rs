@@ -452,6 +452,16 @@ fn accessible_name(view: &NodeView, node: &Node) -> String {
         Status::Down | Status::Left if view.status_label.is_none() => parts.push(node.status.clone()),
         _ => {}
     }
+    // The crown, the votes and the padlock.
+    if node.is_leader {
+        let leader = tr!("leader").to_owned();
+        if !parts.contains(&leader) {
+            parts.push(leader);
+        }
+    } else if let Some(tokens) = node.tokens {
+        parts.push(tr!("has {held} of {needed} needed", held = tokens.held, needed = tokens.needed));
+    }
+    parts.extend(node.holds_lock.then(|| tr!("holds a lock").to_owned()));
     parts.extend(view.cells.iter().map(spoken_cell));
     parts.extend(view.edges.iter().map(|edge| join(" ", &[translate(edge.label), &edge.to])));
     parts.extend((view.inbox_len > 0).then(|| tr!("{count} waiting in its inbox", count = view.inbox_len)));

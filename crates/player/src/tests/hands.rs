@@ -90,6 +90,17 @@ fn a_listed_reason_stays_until_the_next_move() {
 }
 
 #[test]
+fn votes_and_crowns_have_text() {
+    let mut lesson = Lesson::clone(&LESSON);
+    lesson.labels.roles = vec![("leader".to_owned(), String::new())];
+    let mut driver = Driver::new(&Arc::new(lesson), 0).unwrap();
+    driver.make(DETOUR[0]);
+    assert!(driver.scene().node(S2).unwrap().description.contains("has 1 of 2 needed"));
+    DETOUR[1..].iter().for_each(|key| driver.make(key));
+    assert!(driver.scene().node(S2).unwrap().description.contains(", leader"));
+}
+
+#[test]
 fn any_route_to_the_goal_wins_and_is_compared_with_the_shortest() {
     let mut driver = open(0);
     DETOUR.into_iter().for_each(|key| driver.make(key));
