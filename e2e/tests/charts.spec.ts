@@ -210,3 +210,10 @@ test('the inspector and the lessons paint their series', async ({ page, player }
   await expect(bar).toBeVisible();
   await expect(bar).not.toHaveCSS('background-color', 'rgba(0, 0, 0, 0)');
 });
+
+test('a lesson’s chart has a table', async ({ page, player }) => {
+  await player.openLesson('queueing', '?step=3');
+  await player.button('Watch').click();
+  await player.finishRun();
+  await expect(page.locator('.live-chart').getByRole('cell')).toContainText([/\d/, /\d/]);
+});

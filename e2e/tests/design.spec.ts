@@ -177,8 +177,9 @@ async function expectToFitLaptops(page: Page) {
     await expect.poll(() => page.locator('.design-picture').evaluate(overflow)).toEqual([0, 0]);
     await expect(page.locator('.design-transport')).toBeInViewport({ ratio: 1 });
     const chart = page.locator('.design-chart').first();
-    const tickY = (label: string) => chart.getByText(label, { exact: true }).evaluate((it) => Number(it.getAttribute('y')));
+    const tickY = (label: string) => chart.locator('svg').getByText(label, { exact: true }).evaluate((it) => Number(it.getAttribute('y')));
     await expect(chart).toBeInViewport({ ratio: 1 });
+    await expect(chart.getByRole('table').first()).toContainText('Elapsed time');
     await expect.poll(async () => (await tickY('0%')) - (await tickY('100%'))).toBeGreaterThanOrEqual(60);
   }
 }

@@ -31,6 +31,8 @@ struct Series {
     name: String,
     /// `(x, value)` pairs, where x runs from 0 to [`BUCKETS`].
     points: Vec<(f64, f64)>,
+    /// The length of one unit of x in microseconds, or 0 if the x-axis is a dial.
+    bucket_us: f64,
     /// The current value of the statistic, shown in the legend.
     summary: Option<f64>,
 }
@@ -104,7 +106,7 @@ fn time_series(chart: &Chart, name: &str, samples: &[Sample], [from, now, until]
             let times =
                 ((from / bucket_us).ceil() as u64..=(now / bucket_us) as u64).map(|it| it as f64 * bucket_us);
             let points = times.map(|at| (x_scale.position(at), rate(samples, at))).collect();
-            return Series { name: name.to_owned(), points, summary: Some(rate(samples, now)) };
+            return Series { name: name.to_owned(), points, bucket_us, summary: Some(rate(samples, now)) };
         }
         Statistic::Mean => {
             let up_to = |end: f64| &samples[..samples.partition_point(|(at, _)| *at <= end)];
@@ -116,7 +118,7 @@ fn time_series(chart: &Chart, name: &str, samples: &[Sample], [from, now, until]
     // If samples are drawn individually, the legend must match what is visible.
     let counted =
         if matches!(chart.statistic, Statistic::Each | Statistic::Count) { visible } else { samples };
-    Series { name: name.to_owned(), points, summary: summarize(chart, counted) }
+    Series { name: name.to_owned(), points, bucket_us, summary: summarize(chart, counted) }
 }
 
 /// Returns the x position of one of a dial's `count` values.
@@ -174,7 +176,12 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart) -> impl IntoView {
                 results.iter().map(|&(index, value)| (dial_position(index, dial_len), value)).collect()
             });
             let summary = result.map(|(_, value)| value);
-            return vec![Series { name: String::new(), points: points.unwrap_or_default(), summary }];
+            return vec![Series {
+                name: String::new(),
+                points: points.unwrap_or_default(),
+                bucket_us: 0.0,
+                summary,
+            }];
         }
         let remembered = untrack(|| run.with_timeline(Timeline::start_time)).unwrap_or_default();
         let from = player.start_time.get_value().max(remembered).0 as f64;

@@ -15,6 +15,6 @@ pub use faultline_scene::Scale;
 pub use intervals::{Interval, IntervalStatus, interval_diagram};
 pub use layout::{Domain, Layout, Margins, Mark};
 pub use render::{Axes, Axis, Plot, Series, Style, legend};
-pub use table::Table;
+pub use table::{Table, series_table};
 pub use track::{Extent, Track};
 pub use waterfall::{SpanBar, waterfall};

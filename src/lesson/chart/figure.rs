@@ -1,6 +1,7 @@
 //! The view of a step's chart: a legend with each series' current value, and a plot.
 
 use faultline_course::{Chart, Statistic};
+use faultline_model::format;
 
 use super::{BUCKETS, Series, dial_position, format_value};
 use crate::ui::plot::{self, Axes, Domain, Layout, Margins, Mark, Plot, Style, Track};
@@ -50,13 +51,30 @@ pub(super) fn figure(chart: Chart, series: Memo<Vec<Series>>, labels: Vec<String
         };
         plot::legend(series.iter().enumerate().map(entry).collect())
     };
+    let settings = labels.clone();
+    // The legend already has every number that bars show.
+    let tables = move || (!bars).then(|| data_tables(&chart.read_value(), &series.read(), &settings));
     view! {
         <figure class="live-chart" class:large=large class:bars=bars>
             <figcaption>{title}</figcaption>
             {legend}
             {move || (!bars).then(|| drawing(&chart.read_value(), &series.read(), &hue, &labels, max_count))}
+            {tables}
         </figure>
     }
+}
+
+/// Renders a table for each series. Times count from the left edge of the plot.
+fn data_tables(chart: &Chart, series: &[Series], labels: &[String]) -> View {
+    let x_header = if labels.is_empty() { msg!("Elapsed time") } else { msg!("Setting") };
+    let table = |series: &Series| {
+        plot::series_table(x_header, &series.name, &series.points, &|x, y| {
+            let setting = labels.get((x / BUCKETS as f64 * labels.len() as f64) as usize).cloned();
+            let place = setting.unwrap_or_else(|| format::brief_duration((x * series.bucket_us) as u64));
+            vec![place, format_value(chart, y)]
+        })
+    };
+    series.iter().map(table).collect_view()
 }
 
 fn mark(chart: &Chart, labels: &[String]) -> Mark {

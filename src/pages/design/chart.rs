@@ -4,11 +4,14 @@ use faultline_design::charts::scale_top;
 use faultline_model::format;
 use leptos::html::Div;
 
-use crate::ui::plot::{Axes, Domain, Layout, Margins, Plot, Scale, Series, Style};
+use crate::ui::plot::{Axes, Domain, Layout, Margins, Plot, Scale, Series, Style, series_table};
 use crate::ui::*;
 
 /// Pairs of a time in seconds and a value.
 pub type Points = Vec<(f64, f64)>;
+
+/// The name, style and points of a series. The only one in a chart needs no name.
+pub type Line = (String, Style, Points);
 
 /// The unit of a chart's values.
 #[derive(Clone, Copy, PartialEq)]
@@ -26,7 +29,7 @@ pub struct Chart {
     pub unit: Unit,
     /// The first and the last second.
     pub span: (f64, f64),
-    pub series: Vec<(Style, Points)>,
+    pub series: Vec<Line>,
     /// The times of the events that [`event_list`] numbers.
     pub events: Vec<f64>,
 }
@@ -39,6 +42,7 @@ pub fn chart(contents: impl Fn() -> Chart + 'static) -> View {
         <div class="design-chart">
             <p>{move || chart.read().title.clone()}</p>
             <div node_ref=frame>{move || chart.read().plot(size.width.get(), size.height.get())}</div>
+            {move || chart.read().tables()}
         </div>
     }
 }
@@ -52,9 +56,22 @@ pub fn event_list(events: &[(f64, String)]) -> View {
 }
 
 impl Chart {
+    fn tables(&self) -> View {
+        let cells = |seconds: f64, value: f64| {
+            let value = match self.unit {
+                Unit::Share => format!("{}%", (1e3 * value).round() / 10.0),
+                Unit::Milliseconds => format::brief_duration((value * 1e3) as u64),
+                Unit::Count => format::thousands(value.round() as u32),
+            };
+            vec![format!("{} s", seconds.round()), value]
+        };
+        let table = |(name, _, points): &Line| series_table(msg!("Elapsed time"), name, points, &cells);
+        self.series.iter().map(table).collect_view()
+    }
+
     fn plot(&self, width: f64, height: f64) -> View {
         let highest =
-            self.series.iter().flat_map(|(_, points)| points).map(|point| point.1).fold(0.0, f64::max);
+            self.series.iter().flat_map(|(_, _, points)| points).map(|point| point.1).fold(0.0, f64::max);
         let top = if self.unit == Unit::Share { 1.0 } else { scale_top(highest) };
         let lane_height = (height - 20.0).max(24.0);
         let layout = Layout {
@@ -81,7 +98,7 @@ impl Chart {
             y: y.map(|tick| (tick, label(tick))).collect(),
         };
         let series =
-            self.series.iter().cloned().map(|(style, points)| Series { style, points, heading: None });
+            self.series.iter().cloned().map(|(_, style, points)| Series { style, points, heading: None });
         let markers =
             self.events.iter().enumerate().map(|(index, &at)| (at, (index + 1).to_string())).collect();
         Plot { markers, ..Plot::new(layout, axes, series.collect()) }.render()

@@ -8,7 +8,7 @@ use faultline_model::{Tone, format};
 use faultline_system::live::Sample;
 use faultline_system::report::percent;
 
-use super::chart::{Chart, Points, Unit, chart, event_list};
+use super::chart::{Chart, Line, Points, Unit, chart, event_list};
 use super::picture::swatch;
 use super::state::Page;
 use crate::ui::plot::{Mark, Style};
@@ -78,7 +78,7 @@ pub fn charts(page: Page) -> View {
     let points = move |value: &dyn Fn(&Sample) -> Option<f64>| -> Points {
         samples.read().iter().filter_map(|it| Some((it.time.as_secs_f64(), value(it)?))).collect()
     };
-    let contents = move |title: &str, unit: Unit, series: Vec<(Style, Points)>| {
+    let contents = move |title: &str, unit: Unit, series: Vec<Line>| {
         let start = samples.read().first().map_or(0.0, |first| first.time.as_secs_f64() - 1.0);
         let span = (start, start + (samples.read().len() + 1).max(MIN_CHART_SECONDS) as f64);
         Chart {
@@ -99,7 +99,7 @@ pub fn charts(page: Page) -> View {
                 hue: Dot::of_type(index).hue(),
                 dashes: DASHES[index % DASHES.len()],
             };
-            (style, points(&|sample| value(sample, index)))
+            (graph.types[index].clone(), style, points(&|sample| value(sample, index)))
         };
         shown.map(line).collect::<Vec<_>>()
     };
@@ -112,7 +112,8 @@ pub fn charts(page: Page) -> View {
     };
     let load = move || {
         let name = charted_component(page).unwrap_or_default();
-        let line = (Style::solid(Mark::Line, "slate"), points(&|it| it.received.get(&name).copied()));
+        let line =
+            (String::new(), Style::solid(Mark::Line, "slate"), points(&|it| it.received.get(&name).copied()));
         contents(&tr!("Requests/s to {name}"), Unit::Count, vec![line])
     };
     view! {

@@ -7,7 +7,7 @@ use faultline_model::format;
 use faultline_system::report::percent;
 use faultline_system::{Compared, Difference, Summary, SystemFile};
 
-use crate::pages::design::chart::{Chart, Points, Unit, chart, event_list};
+use crate::pages::design::chart::{Chart, Line, Points, Unit, chart, event_list};
 use crate::ui::plot::{Mark, Style, legend};
 use crate::ui::*;
 
@@ -61,16 +61,16 @@ fn charts(compared: &Compared, names: Names<'_>, file: &SystemFile) -> View {
     let end = (longer.windows.len() as u64 * longer.window_seconds).max(1) as f64;
     let mut events = scheduled_events(file);
     events.retain(|(at, _)| *at <= end);
-    let draw = |title: &str, first: Option<(Style, Points)>, points: &dyn Fn(&Summary) -> Points| {
-        let series =
-            first.into_iter().chain(STYLES.into_iter().zip([points(before), points(after)])).collect();
+    let draw = |title: &str, first: Option<Line>, points: &dyn Fn(&Summary) -> Points| {
+        let line = |side: usize| (names[side].to_owned(), STYLES[side], points(&compared.sides[side]));
+        let series = first.into_iter().chain([0, 1].map(line)).collect();
         let events = events.iter().map(|it| it.0).collect();
         let contents = Chart { title: title.to_owned(), unit: Unit::Count, span: (0.0, end), series, events };
         chart(move || contents.clone())
     };
     let sent =
         per_window(longer, |index| longer.windows[index].requests as f64 / longer.window_seconds as f64);
-    let arrivals = compared.has_same_arrivals.then_some((ARRIVALS, sent));
+    let arrivals = compared.has_same_arrivals.then(|| (tr!("Requests sent").to_owned(), ARRIVALS, sent));
     let mut entries: Vec<_> = STYLES.into_iter().zip(names.map(IntoView::into_view)).collect();
     entries.extend(arrivals.is_some().then(|| (ARRIVALS, tr!("Requests sent").into_view())));
     // A run has at most 600 rates.
