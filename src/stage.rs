@@ -49,7 +49,11 @@ chunk! {
     extras: fn load_interaction(stage: StageContext, recorder: InputRecorder) -> LazyPane {
         Rc::new(move || {
             gestures::listen(stage, recorder.finish());
-            view! { <Menu open=stage.menu/> {reactions::view(stage)} }
+            view! {
+                <Menu open=stage.menu/>
+                {reactions::view(stage)}
+                <p id="stage-keys">{tr!("Up and down arrows move focus. Enter activates. Esc leaves.")}</p>
+            }
         })
     }
 }

@@ -31,6 +31,15 @@ test('Tab and Enter answer a question and advance', { tag: '@core' }, async ({ p
   await player.expectStep(2, (await player.status()).steps);
 });
 
+test('the stage explains its keys while it has keyboard focus', async ({ page, player }) => {
+  await player.openLesson('raft-elections');
+  const help = player.stage.getByText(/^Up and down arrows/);
+  await expect(player.stage.getByRole('group', { name: 'The system' })).toHaveAccessibleDescription(/^Up and down arrows/);
+  await expect(help).toBeHidden();
+  await tabTo(page, 'Tab', /^S1\b/);
+  await expect(help).toBeVisible();
+});
+
 test('showing and leaving the run of an answer preserves focus', async ({ page, player }) => {
   const answer = (text: string, right: boolean) => ({ text: [{ text }], right, feedback: [], belief: { script: 'expect holds losses-detected' } });
   const prediction = { question: [{ text: 'Is a loss missed?' }], options: [answer('No', true), answer('Yes', false)] };

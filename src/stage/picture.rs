@@ -38,7 +38,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
         format!("{origin} {} {}", Px(width), Px(height))
     };
     view! {
-        <svg class="picture scene" viewBox=view_box role="group" aria-label=tr!("The system")>
+        <svg class="picture scene" viewBox=view_box role="group" aria-label=tr!("The system") aria-describedby="stage-keys">
             <g node_ref=fixed></g>
             <g class="moving" node_ref=moving></g>
             <Show when=move || stage.has_had_particles.get()>{deferred(move || load_buttons(stage))}</Show>
