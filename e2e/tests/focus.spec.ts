@@ -54,6 +54,13 @@ test('showing and leaving the run of an answer preserves focus', async ({ page, 
   await expect(player.primaryButton).toBeFocused();
 });
 
+test('focus moves from a used handle to the machine that it affects', async ({ player }) => {
+  await player.openLesson('message-loss', '?step=3');
+  await player.handle(/^Drop #3 /).press('Enter');
+  await player.finishRun();
+  await expect(player.node('Bo')).toBeFocused();
+});
+
 test('focus follows a request as it is delivered and dropped', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=1');
   await player.message('RequestVote', 'S3', 'S1').press('Shift+Enter');

@@ -3,14 +3,14 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_scene::{Frame, Layout, Px, Scene, frame};
+use faultline_scene::{Frame, Gesture, Layout, Px, Scene, frame};
 use faultline_sim::WorldView;
 use leptos::svg::G;
 use web_sys::Element;
 
 use super::context::StageContext;
 use super::focus::{focus, update_tab_stop};
-use super::handles::{describe_knobs, element_in};
+use super::handles::{describe_knobs, element_in, handle_id};
 use super::particles::ParticleButtons;
 use super::partition::Sketch;
 use super::renderer::{Motion, TINY_CARD_PX, set};
@@ -86,14 +86,10 @@ fn draw(stage: StageContext, layers: [NodeRef<G>; 2], rebuilt: RwSignal<()>) {
             stage.renderer.update(|renderer| renderer.advance(advance, &layers, motion));
         } else {
             let focused_id = document().active_element().map(|element| element.id()).unwrap_or_default();
-            let focused = parse_target_id(&focused_id);
             let frame = frame(&layout, &scene, time_us);
             stage.renderer.update(|renderer| renderer.show(frame, &layers, motion));
-            if let Some((target, last)) = focused.zip(last.as_ref()) {
-                restore_focus(&target, &last.0);
-            } else if focused_id.starts_with("handle-") && is_focus_lost() {
-                // A handle goes away once it has been used.
-                focus_on(".picture [id^=handle-], .picture [id^=node-]");
+            if let Some(last) = last.as_ref().filter(|_| !focused_id.is_empty() && is_focus_lost()) {
+                restore_focus(&focused_id, &last.0);
             }
             rebuilt.set(());
         }
@@ -112,11 +108,38 @@ fn draw(stage: StageContext, layers: [NodeRef<G>; 2], rebuilt: RwSignal<()>) {
     });
 }
 
-/// Refocuses `target` if redrawing blurred it. When a message is gone, its receiver takes the focus.
-fn restore_focus(target: &Target, old_scene: &Scene) {
-    if is_focus_lost() && !focus(target) {
-        let message = old_scene.messages.iter().find(|message| *target == Target::Msg(message.id));
-        message.inspect(|message| _ = focus(&Target::Node(message.to)));
+/// Refocuses the button with the given ID, which redrawing has blurred. If it's gone, focus moves from a message to
+/// its receiver, and from a handle to its opposite, or else to its machine.
+fn restore_focus(id: &str, old_scene: &Scene) {
+    if focus_on(&format!("#{id}")) {
+        return;
+    }
+    let gesture = old_scene.handles.iter().map(|handle| handle.gesture).find(|&it| handle_id(it) == id);
+    if gesture.and_then(opposite).is_some_and(|it| focus_on(&format!("#{}", handle_id(it)))) {
+        return;
+    }
+    let node = match (parse_target_id(id), gesture) {
+        (Some(Target::Msg(message)), _) | (_, Some(Gesture::Drop(message))) => {
+            old_scene.messages.iter().find(|it| it.id == message).map(|it| it.to)
+        }
+        (Some(Target::Link(from, _)), _) => Some(from),
+        _ => gesture.and_then(Gesture::node),
+    };
+    if !node.is_some_and(|node| focus(&Target::Node(node))) && gesture.is_some() {
+        focus_on(".picture [id^=handle-], .picture [id^=node-]");
+    }
+}
+
+/// Returns the gesture whose button replaces that of `gesture` once it has been used.
+fn opposite(gesture: Gesture) -> Option<Gesture> {
+    match gesture {
+        Gesture::Crash(node) => Some(Gesture::Restart(node)),
+        Gesture::Restart(node) => Some(Gesture::Crash(node)),
+        Gesture::Pause(node) => Some(Gesture::Resume(node)),
+        Gesture::Resume(node) => Some(Gesture::Pause(node)),
+        Gesture::Partition => Some(Gesture::Heal),
+        Gesture::Heal => Some(Gesture::Partition),
+        _ => None,
     }
 }
 
