@@ -108,10 +108,18 @@
     status.textContent = words.length > 0 ? result : '';
   };
   addEventListener('input', ({ target }) => target.matches('.filter input') && filter(target));
+  // See src/ui/shortcuts.rs.
+  const areShortcutsEnabled = () => {
+    try {
+      return localStorage.getItem('faultline-shortcuts') !== 'off';
+    } catch {
+      return true;
+    }
+  };
   addEventListener('keydown', (event) => {
     const box = document.querySelector('.filter input');
     if (!box || event.ctrlKey || event.metaKey) return;
-    if (event.key === '/' && event.target !== box) {
+    if (event.key === '/' && event.target !== box && areShortcutsEnabled()) {
       event.preventDefault();
       box.focus();
     } else if (event.key === 'Escape') {

@@ -15,6 +15,7 @@ mod notices;
 pub mod plot;
 pub mod prerender;
 pub mod script;
+pub mod shortcuts;
 mod signal;
 mod tag;
 mod view;

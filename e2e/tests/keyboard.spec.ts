@@ -88,6 +88,17 @@ test('the player is fully operable by keyboard', { tag: '@core' }, async ({ page
   await expect(list.getByRole('heading', { name: 'Keys' })).toHaveCount(0);
 });
 
+test('single-character shortcuts can be turned off, and stay off', async ({ page, player }) => {
+  await player.openSandbox('raft', '?at=5');
+  await page.keyboard.press('?');
+  await page.getByRole('checkbox', { name: 'Use single-character shortcuts' }).uncheck();
+  await player.openSandbox('raft', '?at=5');
+  const { event } = await player.view();
+  for (const key of ['f', 'ArrowRight']) await page.keyboard.press(key);
+  await expect.poll(async () => (await player.view()).event).toBeGreaterThan(event);
+  await expect(player.button('1 branch')).toBeVisible();
+});
+
 test('shortcuts are ignored while typing', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=20');
   const before = await player.view();

@@ -86,10 +86,12 @@ pub fn on_page_key(turn: impl Fn(StepDirection) -> bool + 'static) {
     });
 }
 
-/// Returns `true` if a key press hasn't been handled, and belongs neither to the browser nor to the focused control.
+/// Returns `true` if a key press hasn't been handled or turned off, and belongs neither to the browser nor to the
+/// focused control.
 pub fn is_available(event: &KeyboardEvent) -> bool {
     let key = event.key();
     let is_reserved = match focus_kind(event) {
+        _ if shortcuts::is_turned_off(event) => true,
         FocusKind::TextInput => true,
         FocusKind::Navigable => key.starts_with("Arrow") || key == "Home" || key == "End",
         FocusKind::Button => key == " " || key == "Enter",
@@ -143,7 +145,7 @@ struct Shortcuts {
 impl Shortcuts {
     /// Runs the shortcut for a key press. Returns `true` if the key was handled.
     fn handle_key(&self, event: &KeyboardEvent, focus: FocusKind, show_help: &impl Fn()) -> bool {
-        if focus == FocusKind::TextInput {
+        if focus == FocusKind::TextInput || shortcuts::is_turned_off(event) {
             return false;
         }
         let key = event.key();

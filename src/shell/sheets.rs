@@ -131,8 +131,16 @@ fn Keys() -> impl IntoView {
     request_animation_frame(|| {
         focus_on(".sheet h2");
     });
+    let are_enabled = shortcuts::are_enabled();
     view! {
         <h2 tabindex="-1">{translate_in_context(msg!("keyboard|Keys"))}</h2>
+        <label>
+            <input
+                type="checkbox" checked=are_enabled
+                on:change=move |event| shortcuts::set_enabled(event_target_checked(&event))
+            />
+            " "{tr!("Use single-character shortcuts")}
+        </label>
         <ul class="keys">
             {SHORTCUTS
                 .map(|(keys, description)| view! {

@@ -92,6 +92,7 @@ impl Search {
     /// move from it to the first result.
     pub fn render_box(self) -> View {
         on_window(ev::keydown, move |event: KeyboardEvent| match event.key().as_str() {
+            _ if shortcuts::is_turned_off(&event) => {}
             "/" if !event.ctrl_key() && !event.meta_key() && !is_box_focused() => {
                 event.prevent_default();
                 focus_on(BOX_SELECTOR);
