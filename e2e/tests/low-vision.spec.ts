@@ -1,0 +1,18 @@
+// Forced colors and browser zoom. Zooming a 1280 × 720 window is emulated by dividing its size.
+import { expect, test } from '../pages/fixtures';
+
+test('forced colors distinguish selected switches and met conditions', async ({ page, player }) => {
+  await page.emulateMedia({ forcedColors: 'active' });
+  await player.openLesson('message-loss');
+  await player.lesson.evaluate((lesson) =>
+    lesson.insertAdjacentHTML(
+      'beforeend',
+      `<div class="segments"><button id="on" aria-pressed="true">On</button><button id="off" aria-pressed="false">Off</button></div>
+       <ul class="checklist"><li id="met" class="ticked">Met</li><li id="unmet">Unmet</li></ul>`,
+    ),
+  );
+  await expect(page.locator('#on')).toHaveCSS('outline-style', 'solid');
+  await expect(page.locator('#off')).toHaveCSS('outline-style', 'none');
+  const hasTick = (id: string) => page.locator(id).evaluate((item) => getComputedStyle(item, '::before').color !== 'rgba(0, 0, 0, 0)');
+  expect([await hasTick('#met'), await hasTick('#unmet')]).toEqual([true, false]);
+});
