@@ -16,3 +16,11 @@ test('forced colors distinguish selected switches and met conditions', async ({ 
   const hasTick = (id: string) => page.locator(id).evaluate((item) => getComputedStyle(item, '::before').color !== 'rgba(0, 0, 0, 0)');
   expect([await hasTick('#met'), await hasTick('#unmet')]).toEqual([true, false]);
 });
+
+test('the stage keeps its scale at 200% zoom', async ({ page, player }) => {
+  await page.setViewportSize({ width: 640, height: 360 });
+  await player.openLesson('message-loss');
+  const scale = () => player.stage.locator('.picture').evaluate((picture: SVGSVGElement) => picture.getScreenCTM()!.a);
+  // The pane is a few pixels narrower than a picture with screens.
+  await expect.poll(scale).toBeGreaterThan(0.94);
+});
