@@ -24,3 +24,20 @@ test('the stage keeps its scale at 200% zoom', async ({ page, player }) => {
   // The pane is a few pixels narrower than a picture with screens.
   await expect.poll(scale).toBeGreaterThan(0.94);
 });
+
+test('the design editor’s sheet and verdict hide no focus stop at 400% zoom', async ({ page }) => {
+  await page.setViewportSize({ width: 320, height: 180 });
+  await page.goto('design/');
+  await page.getByRole('tab', { name: 'Edit' }).click();
+  await page.locator('.design-head .brand').focus();
+  const coveredControl = () => {
+    const active = document.activeElement!;
+    const { x, y, width, height } = active.getBoundingClientRect();
+    const cover = document.elementFromPoint(x + width / 2, y + height / 2)?.closest('.design-side, .design-verdict');
+    return cover && active !== document.body && !cover.contains(active) ? active.outerHTML : null;
+  };
+  for (let stop = 0; stop < 30; stop++) {
+    await page.keyboard.press('Tab');
+    expect(await page.evaluate(coveredControl)).toBeNull();
+  }
+});
