@@ -45,6 +45,13 @@ for (const [label, open] of pages) {
   });
 }
 
+test('the footer leads to the accessibility statement', async ({ page }) => {
+  await page.goto('teach/');
+  await page.locator('.site-foot').getByRole('link', { name: 'Accessibility' }).click();
+  await expect(page.getByRole('heading', { name: 'Known problems' })).toBeVisible();
+  await expectAccessible(page, 'the statement');
+});
+
 test('the 404 page is accessible', { tag: '@everywhere' }, async ({ page, errors }) => {
   errors.allow(/404/);
   await page.goto('lesson/no-such-lesson/');

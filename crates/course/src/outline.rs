@@ -29,7 +29,10 @@ pub const SITE_LINKS: [(&str, &str); 8] = [
 /// Returns the untranslated label and the URL of each link in the site's footer. `repository` is the URL of the source
 /// code, if the build knows it.
 pub fn footer_links(repository: Option<&str>) -> Vec<(&'static str, String)> {
-    let mut links = vec![(msg!("Licenses"), "assets/NOTICES.txt".to_owned())];
+    let mut links = vec![
+        (msg!("Accessibility"), "accessibility/".to_owned()),
+        (msg!("Licenses"), "assets/NOTICES.txt".to_owned()),
+    ];
     if let Some(url) = repository {
         links.extend([
             (msg!("Source code"), url.to_owned()),

@@ -11,7 +11,7 @@ use crate::pages::{Page, not_found, site_footer, site_header, teach_messages};
 
 /// The pages that are static text and don't load the app.
 const STATIC_PAGES: &[&str] =
-    &["embedding/", "glossary/", "guide/", "incidents/", "puzzles/", "sandbox/", "teach/"];
+    &["accessibility/", "embedding/", "glossary/", "guide/", "incidents/", "puzzles/", "sandbox/", "teach/"];
 
 /// The site's pages, without their data files.
 #[derive(Serialize)]

@@ -117,7 +117,7 @@ pub fn pages(build: BuildInfo<'_>) -> Result<Vec<Page>, CompileError> {
     home.html.push_str(&outline_html(&home::detailed_outline(&outline, &lessons, &translations)));
     pages.extend([home, glossary::page(&lessons), sandboxes::page(&lessons, &sandbox_lessons)]);
     pages.extend([puzzles::map(&campaign), teach::page(&lessons, &translated, &campaign, build)]);
-    pages.extend([incidents::index(&incidents), guide::page()]);
+    pages.extend([incidents::index(&incidents), guide::embedding(), guide::accessibility()]);
     pages.extend(lab::pages().into_iter().chain(design::pages(&titles)));
     Ok(pages)
 }
