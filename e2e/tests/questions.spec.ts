@@ -108,7 +108,7 @@ test('a quiz plays each run after its answer, and a retry keeps the first score'
   expect((await player.status()).score).toBe(0);
 });
 
-test('the last step leads through the rule to a quiz with pictures', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('the last step leads through the rule to a quiz that shows only each question’s own situation', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
   if (page.viewportSize()!.width < 700) await page.setViewportSize({ width: 390, height: 750 });
   const expectInSight = (locator: Locator) => expect(locator).toBeInViewport({ ratio: 0.99 });
   const { steps, quiz } = await player.fetchLesson('last-writer-wins');
@@ -119,16 +119,19 @@ test('the last step leads through the rule to a quiz with pictures', { tag: ['@d
   await expectInSight(player.lesson.locator('.recap-rules ul').first());
   await expect(player.primaryButton).toHaveText('Take the quiz');
 
-  const figure = player.lesson.getByRole('figure');
-  const pictures = [player.node('Rome'), player.node('Rome'), player.node('Rome'), figure.getByRole('listitem').last(), figure.locator('.scene')];
+  const rules = player.lesson.getByRole('region', { name: 'Rules' });
   for (const [index, { options }] of quiz.entries()) {
     await expectInSight(player.primaryButton);
     await player.primaryButton.click();
     for (const { text } of options) await expectInSight(player.option(plainText(text)));
-    await expectInSight(pictures[index]);
+    // Only the first three questions have a situation to show, and the fourth is about the rules.
+    if (index < 3) await expectInSight(player.node('Rome'));
+    else await expect(page.locator('.scene:visible')).toHaveCount(0);
+    await expect(rules).toBeHidden();
     await player.option(plainText(options.find((option) => !option.right)!.text)).click();
     await expectInSight(player.lesson.getByRole('button', { name: /, yours, wrong$/ }));
     await expectInSight(player.lesson.locator('.lesson-said'));
     await expectInSight(player.lesson.getByRole('button', { name: /, right$/ }));
+    if (index === 3) await expect(rules).toBeVisible();
   }
 });

@@ -8,13 +8,12 @@ use super::super::card::Choices;
 use super::super::player::LessonPlayer;
 use super::super::rule_card;
 use super::super::scroll::begin_reading;
-use super::figure::Figures;
-use super::next_page;
+use super::{figure, next_page};
 use crate::ui::widgets::{Icon, focus_on};
 use crate::ui::*;
 
-/// The quiz, starting at the first unanswered question. A question's run is on the stage, and one without a run has a
-/// figure in the stage's place.
+/// The quiz, starting at the first unanswered question. A question's run is on the stage, and one without a run may have a
+/// picture in the stage's place.
 #[component]
 pub fn Quiz(player: LessonPlayer) -> impl IntoView {
     let lesson = player.lesson();
@@ -56,11 +55,10 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
         (number <= count)
             .then(|| view! { <h1 class="lesson-step-title" tabindex="-1">{tr!("Question {number} of {count}")}</h1> })
     };
-    let figures = Figures::new(lesson.clone());
-    let figure = move || match current.get() {
+    let picture = move || match current.get() {
         _ if has_run() => None,
-        index if index < count => figures.of_question(index),
-        _ => figures.of_lesson(),
+        index if index < count => figure::of_question(&untrack(|| player.lesson()), index),
+        _ => figure::of_lesson(&untrack(|| player.lesson())),
     };
     let body = move || match lesson.quiz.get(current.get()) {
         Some(question) => ask(player, current, question, is_rereading),
@@ -79,7 +77,7 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
                 </div>
                 {body}
             </div>
-            {figure}
+            {picture}
         </div>
     }
 }
@@ -108,7 +106,15 @@ fn ask(
     });
     let lesson = player.lesson();
     let is_last = index + 1 == lesson.quiz.len();
-    let rules = question.proof().and_then(|run| rule_card::lit(player, lesson.fullest_card(&run.settings)));
+    let (label, rules) = match question.proof() {
+        Some(run) => (tr!("Rules"), rule_card::lit(player, lesson.fullest_card(&run.settings))),
+        None => (tr!("From the summary"), figure::excerpt(&lesson, question)),
+    };
+    // The rules often state the answer, so they start out folded.
+    let is_answered = move || chosen.get().is_some();
+    let rules = rules.map(|rules| {
+        view! { <details class="fold quiz-rules" open=is_answered><summary>{label}</summary>{rules}</details> }
+    });
     view! {
         <div class="quiz-body">
             <Choices id="quiz-question" question=question.question.clone() options=question.options.clone() chosen choose/>

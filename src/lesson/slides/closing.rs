@@ -3,8 +3,7 @@
 use faultline_course::{Lesson, Question, all_lessons, plain_text};
 use faultline_player::presenter::{Slide, Turn, rule_pages};
 
-use super::super::end::figure::Figures;
-use super::super::end::{code, definition, omissions};
+use super::super::end::{code, definition, figure, omissions};
 use super::super::prose::{correction, line};
 use super::super::{experiment, rule_card};
 use super::Lecture;
@@ -55,7 +54,8 @@ pub fn view(lecture: Lecture, lesson: &Lesson, slide: Slide) -> View {
             view! {
                 <div class="quiz-slide">
                     <div>{quiz(lecture, &lesson.quiz[index], is_revealed)}</div>
-                    {Figures::new(lecture.player.lesson()).of_question(index)}
+                    {figure::of_question(lesson, index)}
+                    {excerpt(lecture, index, is_revealed)}
                 </div>
             },
         ),
@@ -106,6 +106,16 @@ fn next_lesson_url() -> Option<String> {
     let next = all_lessons().skip_while(|lesson| lesson.slug != slug).nth(1)?;
     let kept = KEPT_PARAMETERS.iter().filter_map(|name| Some(format!("&{name}={}", raw_parameter(name)?)));
     Some(format!("{kind}/{}/?present=1{}", next.slug, kept.collect::<String>()))
+}
+
+/// Renders the code or rules behind a quiz question, once its answer is revealed.
+fn excerpt(lecture: Lecture, index: usize, is_revealed: Memo<bool>) -> View {
+    let lesson = lecture.player.lesson();
+    let content = move || {
+        let question = lesson.quiz.get(index).filter(|_| is_revealed.get())?;
+        Some(figure::captioned(Some(tr!("From the summary")), figure::excerpt(&lesson, question)?))
+    };
+    content.into_view()
 }
 
 /// Renders a quiz question. Its reveal explains the correct answer and, if the vote was wrong, the class's too.

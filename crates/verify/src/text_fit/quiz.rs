@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{LessonCheck, Report, frames};
 
-/// The least height of a still picture, with its caption.
+/// The least height of a still picture. A question without one uses that room for larger type.
 const PICTURE: f64 = 210.0;
 /// The height of the caption and the padding around the summary's code.
 const CODE_FRAME: f64 = 70.0;
