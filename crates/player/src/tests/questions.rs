@@ -115,6 +115,13 @@ fn a_quiz_run_looks_the_same_whichever_step_came_before_it() {
     assert!(outcome(0).contains("Ana’s app proposes Bo"), "{}", outcome(0));
 }
 
+#[test]
+fn paxos_quiz_opens_in_the_ballot_that_its_question_describes() {
+    let mut driver = open("paxos", 0);
+    driver.send(QuestionInput::ShowQuizRun(1)).unwrap();
+    run_script(&mut driver.timeline, "expect a2.promised = 3").unwrap();
+}
+
 /// The feedback on this question says that the third acceptor may have accepted Bo.
 #[test]
 fn paxos_quiz_run_shows_the_vote_that_its_feedback_describes() {
