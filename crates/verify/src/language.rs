@@ -4,7 +4,7 @@ use faultline_course::Lesson;
 use faultline_player::rehearsal::Rehearsal;
 
 use super::{LessonCheck, Report};
-use crate::transcript::{Line, Transcript};
+use crate::transcript::{Line, LineKind, Transcript};
 
 /// The maximum average sentence length, in words.
 const MAX_MEAN_SENTENCE_WORDS: f64 = 20.0;
@@ -21,6 +21,7 @@ pub(super) fn check_language(lesson: &Lesson, rehearsals: &[Rehearsal], report: 
         let subject = format!("step {} ({title})", index + 1);
         report.record(LessonCheck::LanguageIsPlain, &subject, check_plain(lines));
     }
+    report.record(LessonCheck::LanguageIsPlain, "the feedback", check_feedback(lesson, &transcript));
     if lesson.puzzle.is_some() {
         return;
     }
@@ -42,6 +43,34 @@ fn check_plain<'r>(lines: impl Iterator<Item = &'r Line>) -> Result<String, Stri
         Ok(format!("{count} lines of plain language"))
     } else {
         Err(problems.join("; "))
+    }
+}
+
+/// Openings that stutter after the player's verdict on an answer, such as "Not quite."
+const ANSWER_ECHOES: &[&str] = &["Not quite", "Not right", "Not yet."];
+/// Openings that stutter after its verdict on a repair, such as "Your attack still works."
+const REPAIR_ECHOES: &[&str] =
+    &["That works", "That stops", "Your attack", "Another attack", "Fixed.", "But "];
+
+/// Checks that no feedback repeats the verdict that the player puts in front of it.
+fn check_feedback(lesson: &Lesson, transcript: &Transcript) -> Result<String, String> {
+    for line in transcript.lines.iter().chain(&transcript.extras) {
+        if matches!(line.kind, LineKind::Feedback | LineKind::MistakeFeedback) {
+            check_opening(&line.text, ANSWER_ECHOES)?;
+        }
+    }
+    for dial in lesson.steps.iter().filter_map(|step| step.dial.as_ref()) {
+        for (index, repair) in dial.repairs.iter().flat_map(|repairs| &repairs.options).enumerate() {
+            check_opening(dial.feedback_for(index).unwrap_or(&repair.why), REPAIR_ECHOES)?;
+        }
+    }
+    Ok("no verdict is repeated".to_owned())
+}
+
+fn check_opening(text: &str, echoes: &[&str]) -> Result<(), String> {
+    match echoes.iter().find(|echo| text.starts_with(**echo)) {
+        Some(_) => Err(format!("“{text}” follows the player’s own verdict; start with the reason")),
+        None => Ok(()),
     }
 }
 
@@ -113,6 +142,13 @@ fn is_code_like(word: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn rejects_feedback_that_repeats_the_verdict() {
+        assert!(check_opening("Not yet. That breaks later.", ANSWER_ECHOES).is_err());
+        assert!(check_opening("That works, but one crash stops it.", REPAIR_ECHOES).is_err());
+        assert!(check_opening("One crash stops every read.", REPAIR_ECHOES).is_ok());
+    }
 
     #[test]
     fn distinguishes_code_from_prose() {

@@ -104,6 +104,7 @@ pub enum LessonCheck {
     /// A quiz question states each setting from the lesson that would change its answer.
     AssumptionsAreStated,
     /// The text contains no raw program values, such as field names or brackets.
+    /// Feedback doesn't repeat the verdict in front of it.
     LanguageIsPlain,
     /// Each term in the summary appears in the visible text, and terms from later lessons link to their
     /// definitions.
@@ -192,7 +193,7 @@ impl LessonCheck {
             LessonCheck::AimsCompete => "neither end of a slider meets both aims",
             LessonCheck::NumbersAscend => "numeric options ascend",
             LessonCheck::AssumptionsAreStated => "quiz questions state their assumptions",
-            LessonCheck::LanguageIsPlain => "text is free of code-like notation",
+            LessonCheck::LanguageIsPlain => "text is free of code-like notation and repeated verdicts",
             LessonCheck::TermsAreIntroduced => "terms are used and defined",
             LessonCheck::SizesAreWithinLimits => "text is within length limits",
             LessonCheck::TextFits => "text fits on a phone",

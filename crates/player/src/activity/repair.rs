@@ -91,7 +91,7 @@ impl RepairState {
             RepairOutcome::Useless => self.choice.dial.repairs.as_ref()?.job_caption.as_str(),
             _ => tr!("Now watch a different one…"),
         };
-        (run == RunId::Flaw(option)).then(|| tr!("That stops your attack, but is it enough? {next}"))
+        (run == RunId::Flaw(option)).then(|| format!("{} {next}", tr!("That stops your attack.")))
     }
 
     /// Loads the learner's attack on the system with a repair.
