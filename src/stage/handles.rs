@@ -11,7 +11,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
 
 use super::context::StageContext;
+use super::faults::target_id;
 use super::renderer::set;
+use crate::session::Target;
 
 /// Returns the ID of a handle's element.
 pub fn handle_id(gesture: Gesture) -> String {
@@ -72,6 +74,26 @@ pub fn handle_key(stage: StageContext, event: &KeyboardEvent) -> bool {
 /// Finds an element of the stage by its ID. A search of the whole document could find the prerendered page's copy.
 pub fn element_in(field: &Element, id: &str) -> Option<Element> {
     field.query_selector(&format!("#{id}")).ok()?
+}
+
+/// Sets `aria-disabled`, which also dims an element, on exactly those handles that are disabled.
+pub fn mark_disabled(field: &Element, handles: &[Handle]) {
+    while let Ok(Some(element)) = field.query_selector("g[aria-disabled]") {
+        let _ = element.remove_attribute("aria-disabled");
+    }
+    let disable = |id: String| {
+        if let Some(element) = element_in(field, &id) {
+            set(&element, "aria-disabled", "true");
+        }
+    };
+    for handle in handles.iter().filter(|handle| handle.is_disabled) {
+        if let Gesture::Cut(a, b) = handle.gesture {
+            disable(target_id(&Target::Link(a, b)));
+            disable(target_id(&Target::Link(b, a)));
+        } else {
+            disable(handle_id(handle.gesture));
+        }
+    }
 }
 
 /// Tells assistive technology where each knob is.

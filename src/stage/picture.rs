@@ -10,7 +10,7 @@ use web_sys::Element;
 
 use super::context::StageContext;
 use super::focus::{focus, update_tab_stop};
-use super::handles::{describe_knobs, element_in, handle_id};
+use super::handles::{describe_knobs, element_in, handle_id, mark_disabled};
 use super::particles::ParticleButtons;
 use super::partition::Sketch;
 use super::renderer::{Motion, TINY_CARD_PX, set};
@@ -145,6 +145,13 @@ fn opposite(gesture: Gesture) -> Option<Gesture> {
 
 /// Keeps the classes and attributes up to date that depend on more than an item itself.
 fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
+    // A handle can be enabled without any item being rebuilt.
+    effect(move |_| {
+        rebuilt.track();
+        let field = stage.field.get()?;
+        mark_disabled(&field, &stage.scene.get().handles);
+        Some(())
+    });
     effect(move |_| {
         rebuilt.track();
         let field = stage.field.get()?;

@@ -64,6 +64,8 @@ pub struct Handle {
     pub is_hinted: bool,
     /// Whether a tip may point at the handle. Learners take a tip for advice, so a losing move gets none.
     pub allows_tip: bool,
+    /// Whether the handle is a fault that has to wait, because it would have changed the move that is playing.
+    pub is_disabled: bool,
 }
 
 impl Handle {
@@ -77,6 +79,7 @@ impl Handle {
             stop: 0,
             is_hinted: false,
             allows_tip: true,
+            is_disabled: false,
         }
     }
 

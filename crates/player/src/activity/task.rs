@@ -12,7 +12,7 @@
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::{Inline, Rules, Settings, plain_text};
 use faultline_i18n::tr;
-use faultline_scene::{Gesture, Handle};
+use faultline_scene::{Gesture, Handle, Target};
 use faultline_sim::{EventKind, Timeline};
 
 use super::dead_end::{DeadEnd, describe_dead_end, missing_condition};
@@ -37,7 +37,7 @@ enum Turn {
     Playing {
         before: Vec<Move>,
         after: Vec<Move>,
-        /// The handles of `after`, which are drawn already, so that the learner never waits for one.
+        /// The handles of `after`, which are drawn already, so that the learner can aim at them.
         handles: Vec<Handle>,
     },
     /// The frame that shows the win stays. The learner may play on with these moves.
@@ -137,6 +137,28 @@ impl TaskState {
         let moves = self.next_moves().iter().map(|it| it.open).filter(is_offered).collect();
         let spent = self.last_move().map_or_else(Spent::default, |made| made.spent);
         Offer { rules: Some(&self.rules), moves, spent, ..Offer::default() }
+    }
+
+    /// Returns `true` if `chosen` is a fault that would have changed a part of the last move that hasn't been drawn yet.
+    fn must_wait(&self, chosen: OpenMove, cx: &Context, timeline: &Timeline) -> bool {
+        use EventKind::{Delivered, Fired, Invoked, JobFinished, Queued, Synced};
+        let end = cx.run.as_ref().and_then(|run| run.end).unwrap_or_default();
+        let mut undrawn = (timeline.cursor() + 1..=end).filter_map(|number| timeline.event(number));
+        let sides = match chosen.gesture {
+            Gesture::Crash(node) | Gesture::Reboot(node) | Gesture::Pause(node) | Gesture::Skew(node) => {
+                return undrawn.any(|it| {
+                    it.node == node
+                        && matches!(it.kind, Delivered | Queued | Fired | Invoked | JobFinished | Synced)
+                });
+            }
+            Gesture::Cut(a, b) => vec![vec![a], vec![b]],
+            Gesture::Partition => self.rules.sides(timeline.world().cast(), chosen.stop),
+            _ => return false,
+        };
+        undrawn.any(|it| {
+            matches!(it.kind, Delivered | Queued)
+                && sides.iter().all(|side| side.iter().any(|&node| node == it.node || Some(node) == it.peer))
+        })
     }
 
     /// Returns `true` while a move plays out.
@@ -466,8 +488,15 @@ impl Machine for TaskState {
         Ok(())
     }
 
-    /// Makes a move, cutting the previous one short. An animation never makes the learner wait.
+    /// Makes a move, cutting the previous one short, unless it's a fault that would have changed that one.
     fn make_move(&mut self, chosen: OpenMove, cx: &mut Context, timeline: &Timeline) -> Result {
+        if self.must_wait(chosen, cx, timeline) {
+            let reason = tr!("Too late to stop that. Try again once it has played out");
+            cx.show(Feedback::Remark(chosen.gesture.node().map(Target::Node), reason.to_owned()));
+            // Playback may have been paused or rewound.
+            cx.commands.push(Command::Play);
+            return Ok(());
+        }
         self.play_on();
         self.queued = Some(chosen);
         let is_delivery =
@@ -530,7 +559,10 @@ impl Machine for TaskState {
             let gesture = handle.gesture;
             let is_safe = |it: &Move| it.open.gesture == gesture && !self.hints.may_lose(&it.key);
             handle.is_hinted = hinted == Some(gesture);
-            handle.allows_tip = !self.is_over() && self.next_moves().iter().any(is_safe);
+            let mut moves = self.next_moves().iter().filter(|it| it.open.gesture == gesture);
+            handle.is_disabled = moves.all(|it| self.must_wait(it.open, cx, timeline));
+            handle.allows_tip =
+                !self.is_over() && !handle.is_disabled && self.next_moves().iter().any(is_safe);
         }
         handles
     }

@@ -134,6 +134,23 @@ fn refused_move_says_why_and_changes_nothing() {
 }
 
 #[test]
+fn fault_is_disabled_until_the_message_that_it_would_stop_has_landed() {
+    let reboot = Gesture::Reboot(S3);
+    for (receiver, must_wait) in [("S3", true), ("S2", false)] {
+        let mut driver = open(0);
+        driver.make("timeout S1");
+        driver.send(AttemptInput::Move(format!("deliver S1->{receiver} RequestVote"))).unwrap();
+        assert_eq!(driver.scene().handles.iter().any(|it| it.is_disabled), must_wait);
+        driver.send(handle(reboot)).unwrap();
+        driver.send(Input::Seek).unwrap();
+        assert_eq!(driver.moves_made().len(), if must_wait { 2 } else { 3 });
+        assert_eq!(driver.remarks.iter().any(|it| it.starts_with("Too late")), must_wait);
+        driver.play_out().unwrap();
+        assert!(driver.scene().handles.iter().all(|it| !it.is_disabled));
+    }
+}
+
+#[test]
 fn undo_refunds_a_fault() {
     let mut driver = open(0);
     driver.act(handle(Gesture::Reboot(S3)));

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use faultline_course::Lesson;
-use faultline_model::Rng;
+use faultline_model::{Conditions, Rng};
 use faultline_player::activity::TaskState;
 use faultline_player::moves::{Move, move_keys, winning_frame};
 use faultline_player::rehearsal::Driver;
 use faultline_player::task::Adviser;
 use faultline_player::{Input, Touch};
 use faultline_scene::Handle;
+use faultline_sim::{Action, AnyWorld, Event, EventKind};
 
 use super::{FRAME_MS, MAX_FRAMES, MAX_TAPS, Result, check_handles, choose, rng_for};
 
@@ -34,6 +35,13 @@ pub(super) fn play(lesson: &Arc<Lesson>, step: usize, plays: u32) -> Result {
         }
     }
     Ok(())
+}
+
+/// Returns `true` if the receiver of a delivery isn't running in `world`, or is cut off from the sender.
+fn prevents(world: &dyn AnyWorld, delivery: &Event) -> bool {
+    let (links, ends) = (world.view().links, (delivery.peer, delivery.node));
+    world.as_system().is_some_and(|system| !system.is_running(delivery.node))
+        || links.iter().any(|link| link.cut && (Some(link.from.node), link.to.node) == ends)
 }
 
 /// Everything that the page says about an attempt.
@@ -73,7 +81,15 @@ impl Play<'_> {
                 None => moves.retain(|it| handles.iter().any(|handle| handle.gesture == it.open.gesture)),
             }
             if let Some(aimed) = choose(&moves, &mut self.rng) {
+                let made = self.driver.moves_made().len();
                 self.tap(aimed)?;
+                // The rest of the solution depends on this move, so a fault that had to wait is tried again.
+                if index < opening.len() && self.driver.moves_made().len() == made {
+                    while self.driver.is_playing {
+                        self.draw_frame()?;
+                    }
+                    self.tap(aimed)?;
+                }
             }
             for _ in 0..self.rng.between(1, MAX_FRAMES) {
                 self.draw_frame()?;
@@ -85,16 +101,42 @@ impl Play<'_> {
         Ok(())
     }
 
+    /// Returns the kind of a message whose delivery is yet to be drawn, and which the simulator would stop if `aimed`
+    /// were applied to the frame on screen.
+    fn stopped_message(&self, aimed: &Move) -> Option<&'static str> {
+        let (timeline, rules) = (&self.driver.timeline, self.task().ok()?.offer().rules?);
+        let mut faulty = timeline.copy_until(timeline.cursor());
+        for action in rules.actions(timeline.world(), aimed.open) {
+            if matches!(action, Action::Crash(_) | Action::Pause(_) | Action::Cut(..) | Action::Partition(_))
+            {
+                faulty.act(action).ok()?;
+            }
+        }
+        if faulty.cursor() == timeline.cursor() {
+            return None;
+        }
+        (timeline.cursor() + 1..=self.move_end()?)
+            .filter_map(|number| timeline.event(number))
+            .filter(|event| event.kind == EventKind::Delivered)
+            .find(|event| prevents(faulty.world(), event) && !prevents(timeline.world(), event))
+            .map(|event| event.variant)
+    }
+
     /// Uses a move's handle, which has to make that move, skip to a win, or get a remark.
     fn tap(&mut self, aimed: &Move) -> Result {
         let (made, remarks) = (self.driver.moves_made().len(), self.driver.remarks.len());
-        let end = self.move_end();
+        let (end, stopped) = (self.move_end(), self.stopped_message(aimed));
         self.driver.send(Touch::Use(aimed.open))?;
         self.check_announcements(end)?;
         // The page reports the end of the move that the tap has skipped.
         self.driver.send(Input::Seek)?;
         self.check_announcements(end)?;
         self.early = None;
+        if let Some(kind) = stopped.filter(|_| self.driver.moves_made().len() > made) {
+            return Err(
+                format!("a tap on `{}` let a {kind} through that it should have stopped", aimed.key).into()
+            );
+        }
         match self.driver.moves_made().get(made) {
             Some(key) if *key == aimed.key => Ok(()),
             Some(key) => Err(format!("a tap on `{}` made the move `{key}`", aimed.key).into()),
@@ -116,8 +158,10 @@ impl Play<'_> {
         self.check_announcements(self.move_end())?;
         let mut scene = self.driver.scene();
         check_handles(&scene)?;
-        // Tips wait for the search, which doesn't change how a handle looks or acts.
-        scene.handles.iter_mut().for_each(|handle| handle.allows_tip = false);
+        // Tips wait for the search, and faults for the events that they would change. Neither moves a handle.
+        for handle in &mut scene.handles {
+            (handle.allows_tip, handle.is_disabled) = (false, false);
+        }
         let is_new = |handle: &&Handle| self.early.as_ref().is_some_and(|early| !early.contains(handle));
         if let Some(late) = scene.handles.iter().filter(|it| it.gesture.node().is_some()).find(is_new) {
             return Err(format!("the handle {:?} appears or changes during the move", late.gesture).into());
