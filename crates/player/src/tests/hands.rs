@@ -524,3 +524,19 @@ fn move_resumes_a_restored_playground() {
     driver.send(handle(Gesture::Crash(S1))).unwrap();
     assert!(driver.is_playing);
 }
+
+#[test]
+fn partition_stops_the_message_that_a_step_is_about() {
+    for (step, request) in [(0, "read"), (1, "write")] {
+        let mut driver = Driver::attempting(find("cap-theorem"), step, "").unwrap();
+        let side = ["Oslo", "Ana"].map(|name| driver.timeline.world().cast().find(name).unwrap());
+        driver.send(AttemptInput::Move(request.to_owned())).unwrap();
+        driver.send(Touch::Partition(side.to_vec())).unwrap();
+        driver.send(Input::Seek).unwrap();
+        driver.play_out().unwrap();
+        if request == "write" {
+            driver.make("read");
+        }
+        assert!(driver.task().is_won(), "a partition during the {request}");
+    }
+}
