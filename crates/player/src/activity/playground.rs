@@ -26,6 +26,8 @@ use crate::{AttemptInput, Command, Feedback, Input, PlaygroundInput, Result, Run
 pub(crate) const REWIND_EVENTS: u32 = 32_768;
 /// The number of events that a playground forgets at once. The workbench has to start over each time.
 pub(crate) const FORGOTTEN_EVENTS: u32 = 8_192;
+/// The script commands that configure the system. A control that uses any other is an action, such as a failover.
+const SETTING_VERBS: [&str; 6] = ["tune ", "latency ", "bandwidth ", "lose ", "lie ", "honest "];
 
 /// A change to a control, with the control and its value given by index.
 #[derive(Clone)]
@@ -86,7 +88,11 @@ impl PlaygroundState {
 
     /// Returns the index of the value that a control has at the cursor.
     pub fn control_value(&self, control: usize, timeline: &Timeline) -> Option<usize> {
-        let change = self.changes.iter().rfind(|it| it.since <= timeline.cursor() && it.control == control);
+        self.value_at(control, timeline.cursor())
+    }
+
+    fn value_at(&self, control: usize, position: u32) -> Option<usize> {
+        let change = self.changes.iter().rfind(|it| it.since <= position && it.control == control);
         Some(change.map_or(self.controls().get(control)?.start, |it| it.value))
     }
 
@@ -110,9 +116,54 @@ impl PlaygroundState {
         }
     }
 
+    /// Starts a new run. The `kept` changes are part of its setup, so they don't count as the learner's first move.
+    fn begin(&mut self, kept: Vec<Change>, cx: &mut Context) -> Result {
+        if cx.runner.phase() < Phase::Solve {
+            return cx.load_main();
+        }
+        let mut run = run_setup(&cx.lesson, cx.step_index(), &cx.overrides)?;
+        for script in kept.iter().filter_map(|it| self.controls()[it.control].script(it.value)) {
+            for line in move_keys(&script) {
+                // A line may fail because it has nothing to change.
+                _ = run_script(&mut run.timeline, line);
+            }
+        }
+        cx.load(RunId::Attempt, run);
+        self.changes = kept;
+        self.dares.restart(cx);
+        self.is_waiting = self.playground.waits;
+        Ok(())
+    }
+
+    /// Starts over with the learner's settings, unless they are an outage's moves or could spoil a new dare.
+    fn reset(&mut self, cx: &mut Context, timeline: &Timeline) -> Result {
+        self.dares.move_on(cx);
+        let keeps_settings = !cx.lesson.is_outage() && !self.dares.needs_reset(cx);
+        // A demonstration's cursor isn't a position in the learner's run.
+        let position = if cx.shows_attempt() { timeline.cursor() } else { u32::MAX };
+        let (mut kept, mut has_dropped) = (vec![], false);
+        for (control, definition) in self.controls().iter().enumerate() {
+            let Some(value) = self.value_at(control, position).filter(|it| *it != definition.start) else {
+                continue;
+            };
+            if keeps_settings && definition.script(value).is_some_and(|script| is_setting(&script)) {
+                kept.push(Change { since: 0, control, value });
+            } else {
+                has_dropped = true;
+            }
+        }
+        self.begin(kept, cx)?;
+        cx.commands.extend(self.autoplay());
+        if has_dropped {
+            cx.show(Feedback::SideEffect(tr!("Some settings were reset too")));
+        }
+        Ok(())
+    }
+
     /// Turns to the next open dare, whose solution a presenter is about to play.
     pub(crate) fn present_next(&mut self, cx: &Context) {
         self.is_waiting = false;
+        self.changes.clear();
         self.dares = Dares::default();
         self.dares.restart(cx);
     }
@@ -120,14 +171,7 @@ impl PlaygroundState {
 
 impl Machine for PlaygroundState {
     fn enter(&mut self, cx: &mut Context) -> Result {
-        if cx.runner.phase() < Phase::Solve {
-            return cx.load_main();
-        }
-        cx.load(RunId::Attempt, run_setup(&cx.lesson, cx.step_index(), &cx.overrides)?);
-        self.changes.clear();
-        self.dares.restart(cx);
-        self.is_waiting = self.playground.waits;
-        Ok(())
+        self.begin(vec![], cx)
     }
 
     /// Makes `timeline` the learner's attempt. Returns `false` if it isn't a run of this playground, with any seed.
@@ -154,14 +198,7 @@ impl Machine for PlaygroundState {
 
     fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
         match input {
-            Input::Attempt(AttemptInput::Reset) => {
-                let had_changes = !self.changes.is_empty();
-                self.enter(cx)?;
-                cx.commands.extend(self.autoplay());
-                if had_changes {
-                    cx.show(Feedback::SideEffect(tr!("The settings were reset too")));
-                }
-            }
+            Input::Attempt(AttemptInput::Reset) => self.reset(cx, timeline)?,
             Input::Tick(delta_ms) => {
                 (self.is_waiting, self.is_restored) = (false, false);
                 self.dares.tick(delta_ms);
@@ -169,8 +206,8 @@ impl Machine for PlaygroundState {
             Input::Playground(PlaygroundInput::Pick(dare)) if dare < cx.step().goals.len() => {
                 self.dares.choose(dare);
                 let is_untouched = cx.run.as_ref().is_some_and(|run| run.undo_point(timeline).is_none());
-                if is_untouched && cx.step().goals[dare].needs_reset && !self.dares.is_run_fresh() {
-                    return self.update(AttemptInput::Reset.into(), cx, timeline);
+                if is_untouched && self.dares.needs_reset(cx) {
+                    return self.reset(cx, timeline);
                 }
                 cx.commands.extend((self.is_waiting && !is_untouched).then_some(Command::Play));
             }
@@ -272,6 +309,11 @@ fn undo(cx: &mut Context, timeline: &Timeline) {
     cx.show(Feedback::Announcement(tr!("Undone.").to_owned()));
     cx.commands.push(jump_to(time, length));
     cx.commands.extend(cx.transport.is_playing().then_some(Command::Play));
+}
+
+/// Returns `true` if a control's script only configures the system.
+fn is_setting(script: &str) -> bool {
+    move_keys(script).into_iter().all(|line| SETTING_VERBS.iter().any(|&verb| line.starts_with(verb)))
 }
 
 /// Returns a node that a control's script invokes, but that is down.

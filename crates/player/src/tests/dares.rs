@@ -76,14 +76,39 @@ fn paused_dots_stay_in_place_and_a_tap_delivers_one() {
     assert!(driver.scene().messages.iter().all(|it| it.id != messages[0].id));
 }
 
+/// Opens a waiting playground whose first control is a setting, and whose second is an action.
+fn with_controls(text: &str) -> Driver {
+    let controls = "controls: [{ label: Beat, run: tune heartbeat to $, values: { Slow: 90ms, Fast: 30ms } }, \
+        { label: X, run: invoke S1 write x=$, values: { A: a, B: b } }]\nwaits: true\nfaults:";
+    open(&text.replace("faults:", controls))
+}
+
+fn control_values(driver: &Driver) -> [usize; 2] {
+    [0, 1]
+        .map(|control| driver.player.playground().unwrap().control_value(control, &driver.timeline).unwrap())
+}
+
 #[test]
-fn reset_says_that_it_restores_the_controls() {
-    let control =
-        "controls: [{ label: Beat, run: tune heartbeat to $, values: { Slow: 90ms, Fast: 30ms } }]\nfaults:";
-    let mut driver = open(&LESSON.replace("faults:", control));
-    driver.send(PlaygroundInput::Set { control: 0, value: 1 }).unwrap();
+fn reset_keeps_settings_but_does_not_repeat_actions() {
+    let mut driver = with_controls(LESSON);
+    (0..2).for_each(|control| driver.send(PlaygroundInput::Set { control, value: 1 }).unwrap());
+    let heartbeat = driver.timeline.world().knob("heartbeat");
     (0..2).for_each(|_| driver.send(AttemptInput::Reset).unwrap());
-    assert_eq!(driver.remarks, ["The settings were reset too"]);
+    assert_eq!(control_values(&driver), [1, 0]);
+    assert_eq!(driver.timeline.world().knob("heartbeat"), heartbeat);
+    assert_eq!(driver.remarks, ["Some settings were reset too"]);
+    assert!(!driver.is_playing && !driver.player.has_acted(&driver.timeline));
+}
+
+#[test]
+fn dare_that_needs_a_reset_restores_the_settings_only_once() {
+    let mut driver = with_controls(&LESSON.replace("id: both", "id: both\nreset: true"));
+    for expected in [[0, 0], [1, 0]] {
+        driver.send(PlaygroundInput::Set { control: 0, value: 1 }).unwrap();
+        driver.send(PlaygroundInput::Pick(1)).unwrap();
+        driver.send(AttemptInput::Reset).unwrap();
+        assert_eq!(control_values(&driver), expected);
+    }
 }
 
 #[test]

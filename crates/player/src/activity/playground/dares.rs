@@ -37,6 +37,11 @@ impl Dares {
         self.fresh == Some(self.current)
     }
 
+    /// Returns `true` if the current dare needs a run of its own, and doesn't have one yet.
+    pub(super) fn needs_reset(&self, cx: &Context) -> bool {
+        !self.is_run_fresh() && cx.step().goals.get(self.current).is_some_and(|dare| dare.needs_reset)
+    }
+
     /// Returns the sentence that names the condition that the current dare has just missed.
     pub fn near_miss(&self) -> Option<&str> {
         self.near_miss.as_ref().map(|(_, text)| text.as_str())
