@@ -105,7 +105,9 @@ pub fn featured<'r>(rows: &'r [Row], lit: &[String], is_repair: bool) -> Option<
         let applies = row.change != Some(Change::Removed);
         let is_lit = applies && lit.contains(&row.line.id);
         let decides = is_lit && !row.line.choice.is_empty();
-        (is_repair && row.is_edited(), applies, is_lit, row.change.is_some(), decides)
+        // Repairs may share an edit, and differ only in the line that they add to it.
+        let is_addition = is_repair && row.change == Some(Change::Added);
+        (is_repair && row.is_edited(), is_addition, applies, is_lit, row.change.is_some(), decides)
     })
 }
 

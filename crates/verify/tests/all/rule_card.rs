@@ -113,6 +113,17 @@ fn a_repair_edits_the_card() {
 }
 
 #[test]
+fn a_wrong_repair_features_its_own_line() {
+    let lesson = Arc::new(content::lesson("two-phase-commit").unwrap().unwrap());
+    let (mut driver, card) = (Driver::new(&lesson, 3).unwrap(), StepCard::new(&lesson, 3).unwrap());
+    for (option, line) in [(0, "peer"), (1, "timeout")] {
+        driver.send(DialInput::Choose(option)).unwrap();
+        let rows = card.rows(driver.timeline.world());
+        assert_eq!(featured(&rows, &["timeout".to_owned()], true).unwrap().line.id, line);
+    }
+}
+
+#[test]
 fn a_tuned_knob_edits_the_card_until_it_is_rewound() {
     let (mut driver, card) = open(PLAYGROUND);
     let edit = ("fetch".to_owned(), Change::Replaced("one by one".to_owned()));
