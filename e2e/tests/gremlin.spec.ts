@@ -9,8 +9,8 @@ test('the gremlin breaks a design, and gives up once the guilty rule is changed'
   await player.fillBlanks([/same key/, /OK/, /memory/]);
   await player.lessonButton('Release the gremlin').click();
   await expect(player.stage.getByRole('img', { name: /^The gremlin/ })).toBeVisible();
-  await player.lessonButton('Next move').click();
-  await expect(page.getByRole('button', { name: /^Move 2: / })).toHaveAttribute('aria-current', 'step');
+  // The attack goes on without a tap.
+  await expect(page.getByRole('button', { name: /^Move 2: / })).toHaveAttribute('aria-current', 'step', { timeout: 15_000 });
   await player.lessonButton('Skip to the end').click();
   await player.expectTone('bad');
   await player.lesson.getByRole('button', { name: /^Save the key/ }).click();

@@ -19,7 +19,7 @@ use super::player::LessonPlayer;
 use super::prose::line;
 use super::rule_card::{Marks, rule_list};
 use super::scroll::use_fold;
-use crate::session::{use_playback, use_run, use_stage_setup};
+use crate::session::{use_playback, use_run, use_stage_setup, use_view_mode};
 use crate::ui::widgets::{Icon, LazyPane, lazy};
 use crate::ui::*;
 
@@ -96,14 +96,24 @@ fn pane(player: LessonPlayer) -> Option<View> {
     })
 }
 
-/// Returns a switch that makes this attack and later ones go on without taps.
+/// Returns a switch that makes an attack go on without taps. It's on for each new design, except in a presentation or with
+/// reduced motion. The next attack always waits for a tap, so that it isn't mistaken for more of this one.
 fn autoplay(player: LessonPlayer, phase: Memo<Option<DesignPhase>>) -> RwSignal<bool> {
     let (is_on, run, playback) = (RwSignal::new(false), use_run(), use_playback());
+    let mode = use_view_mode();
+    effect(move |_| {
+        if phase.get() == Some(DesignPhase::Drafting) {
+            is_on.set(!mode.is_presenting() && !playback.reduces_motion());
+        }
+    });
+    let has_moves_left = Memo::new(move |_| {
+        phase.get() == Some(DesignPhase::Watching) && player.design(DesignState::shows_verdict) == Some(false)
+    });
     // Dropping a timeout cancels it.
     let timeout = StoredValue::new(None::<Timeout>);
     effect(move |_| {
         let is_idle = !playback.is_playing() && !run.is_suspended();
-        let is_due = is_on.get() && phase.get() == Some(DesignPhase::Watching) && is_idle;
+        let is_due = is_on.get() && has_moves_left.get() && is_idle;
         let next = move || player.send(DesignInput::Press(DesignAction::NextMove));
         timeout.set_value(is_due.then(|| Timeout::new(AUTOPLAY_PAUSE_MS, next)));
     });
