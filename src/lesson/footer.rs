@@ -83,6 +83,12 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
         (design_phase.get() == Some(DesignPhase::Watching))
             .then(|| aid(Icon::End, design::label(action), DesignInput::Press(action).into(), false))
     };
+    let skip = move |event: web_sys::MouseEvent| {
+        // The second half of a double click was meant for the previous step's button.
+        if event.detail() < 2 {
+            player.next();
+        }
+    };
     let has_no_main = move || text.read().is_none();
     let has_only_skip = move || can_skip.get() && has_no_main() && pager.has_one_card() && !has_hint.get();
     view! {
@@ -103,7 +109,7 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
             {move || can_attack.get().then(|| aid(Icon::Restart, tr!("Attack it anyway"), DialInput::AttackRepair.into(), false))}
             {skip_attack}
             {move || can_skip.get().then(|| view! {
-                <button type="button" class="btn quiet skip" on:click=move |_| player.next()>{tr!("Skip")}</button>
+                <button type="button" class="btn quiet skip" on:click=skip>{tr!("Skip")}</button>
             })}
         </div>
     }
