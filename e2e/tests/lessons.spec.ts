@@ -231,3 +231,11 @@ test('a button in the header returns to the previous step', async ({ page, playe
     await player.expectStep(1, steps);
   }
 });
+
+test('Skip ignores a double click, and updates the step in the URL', async ({ page, player }) => {
+  await player.openLesson('idempotency-keys', '?step=3');
+  await player.lessonButton('Skip').dispatchEvent('click', { detail: 2 });
+  await expect(page).toHaveURL(/\?step=3$/);
+  await player.lessonButton('Skip').click();
+  await expect(page).toHaveURL(/\?step=4$/);
+});

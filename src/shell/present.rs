@@ -49,7 +49,7 @@ fn Bar(title: Signal<String>, controls: Option<Callback<(), View>>) -> impl Into
     magnify();
     listen(shows_code, is_framed);
     if !is_framed {
-        effect(move |_| write_url(current_lesson, true));
+        effect(move |_| write_url(current_lesson.screen(), true));
         enter_full_screen();
     }
     let progress = move || {
@@ -152,15 +152,15 @@ fn magnify() {
     on_window(resize, move |_| _ = update());
 }
 
-/// Records the mode and the step in the page's URL, so that reloading the page returns to them. Reactive.
-fn write_url(current_lesson: CurrentLesson, is_presenting: bool) -> Option<()> {
+/// Records the mode and the step in the page's URL, so that reloading the page returns to them.
+pub fn write_url(screen: Option<Screen>, is_presenting: bool) -> Option<()> {
     let location = window().location();
     let (path, query) = (location.pathname().ok()?, location.search().ok()?);
     let is_kept = |pair: &&str| !matches!(pair.split('=').next(), Some("" | "present" | "step"));
     let mut pairs: Vec<String> =
         query.trim_start_matches('?').split('&').filter(is_kept).map(String::from).collect();
     pairs.extend(is_presenting.then(|| "present=1".to_owned()));
-    pairs.extend(current_lesson.screen().map(|screen| format!("step={}", screen.to_parameter())));
+    pairs.extend(screen.map(|screen| format!("step={}", screen.to_parameter())));
     let separator = if pairs.is_empty() { "" } else { "?" };
     let url = format!("{path}{separator}{}{}", pairs.join("&"), location.hash().ok()?);
     window().history().ok()?.replace_state_with_url(&JsValue::NULL, "", Some(&url)).ok()
@@ -171,7 +171,7 @@ fn stop(current_lesson: CurrentLesson) {
     if document().fullscreen_element().is_some() {
         document().exit_fullscreen();
     }
-    untrack(|| write_url(current_lesson, false));
+    untrack(|| write_url(current_lesson.screen(), false));
     let _ = window().location().reload();
 }
 
