@@ -171,7 +171,22 @@ impl Watcher {
     pub fn checklist(&self, goal: usize, timeline: &Timeline) -> Vec<bool> {
         let Some((_, trigger)) = self.goals.get(goal) else { return vec![] };
         let counts = ActionCounts::at_cursor(timeline);
-        trigger.predicate.checklist(&Moment::new(timeline.world(), &counts), &trigger.progress)
+        let moment = Moment::new(timeline.world(), &counts);
+        let mut ticks = trigger.predicate.checklist(&moment, &trigger.progress);
+        let Predicate::Then(stages) = &trigger.predicate else { return ticks };
+        // In a stage that hasn't been reached, only the last condition, its result, has to wait for its turn.
+        let (mut first, mut is_ahead) = (0, false);
+        for parts in stages.iter().map(Predicate::parts) {
+            let own = &mut ticks[first..first + parts.len()];
+            if is_ahead {
+                for (tick, part) in own.iter_mut().zip(parts).rev().skip(1) {
+                    *tick = part.is_met(&moment, &Progress::new(part));
+                }
+            }
+            is_ahead |= own.contains(&false);
+            first += parts.len();
+        }
+        ticks
     }
 
     /// Processes the event at the cursor and reports the triggers that fired.

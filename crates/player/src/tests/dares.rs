@@ -45,6 +45,16 @@ fn near_miss_names_the_missing_condition_until_a_move_supplies_it() {
 }
 
 #[test]
+fn later_condition_that_already_holds_is_ticked_unless_it_is_the_result() {
+    let later = "{ says: S3 is up, when: { field: { node: S3, path: status, is: up } }, later: true }\n  \
+        - { says: Another leads, when: { role: leader, count: 1 } }";
+    let original =
+        "{ says: The leader goes down, when: { becomes: { role: leader, count: 0 } }, later: true }";
+    let driver = open(&LESSON.replace(original, later));
+    assert_eq!(driver.player.checklist(0, &driver.timeline), [false, true, false]);
+}
+
+#[test]
 fn star_holds_its_frame_and_its_explanation_yields_to_a_later_move() {
     let mut driver = open(LESSON);
     driver.send(Touch::Partition(vec![S1])).unwrap();
