@@ -492,7 +492,9 @@ impl LessonPlayer {
     fn show_screen(self, screen: Screen) {
         // A step in the URL overrides the saved progress, so it has to keep up, unless it belongs to a linked run.
         let url = window().location().href().unwrap_or_default();
-        if url.contains("step=") && !url.contains("#s=") && !url.contains("present=") {
+        let (names_step, is_linked_run, is_presenting) =
+            (url.contains("step="), url.contains("#s="), url.contains("present="));
+        if names_step && !is_linked_run && !is_presenting {
             crate::shell::present::write_url(Some(screen), false);
         }
         self.is_celebrating.set(false);
