@@ -535,7 +535,7 @@ fn partition_stops_the_message_that_a_step_is_about() {
         driver.send(Input::Seek).unwrap();
         driver.play_out().unwrap();
         if request == "write" {
-            driver.make("read");
+            ["timeout Oslo", "read", "timeout Rome"].into_iter().for_each(|key| driver.make(key));
         }
         assert!(driver.task().is_won(), "a partition during the {request}");
     }
