@@ -195,3 +195,9 @@ test('background chunks are retried until they load', async ({ page, player, err
   await page.unroute(EXTRAS);
   await expect(page.getByRole('menuitem', { name: 'Share' })).toBeVisible();
 });
+
+test('a lesson whose machines stand beside a figure is drawn without the layout search', async ({ page, player }) => {
+  await holdRequests(page, /stage-patterns-/);
+  await page.goto('lesson/raft-commit/?step=1');
+  await expect(player.node('S1')).toBeVisible();
+});

@@ -20,6 +20,7 @@ use crate::session::{
     use_restrictions, use_run, use_selection, use_stage_effects, use_stage_setup, use_view_mode,
 };
 use crate::stage::faults::{MenuAnchor, has_actions};
+use crate::ui::widgets::when_fetched;
 use crate::ui::*;
 
 /// The smallest size that a scene is laid out for, in pixels. A smaller stage scales it down.
@@ -109,7 +110,9 @@ impl StageContext {
         });
         let requirements = track_requirements(casting, scene);
         let planner = RefCell::new(Planner::default());
+        let fallback_arrived = RwSignal::new(());
         let layout = Memo::new_owning(move |_| {
+            fallback_arrived.track();
             let (requirements, arrangement, canvas) = (requirements.get(), arrangement.read(), canvas.get());
             let layout = planner.borrow_mut().plan(&requirements.borrow(), &arrangement, canvas);
             (Rc::new(layout), true)
@@ -117,6 +120,15 @@ impl StageContext {
         effect(move |_| {
             let taken = layout.get().height() - canvas.get().height;
             set(&field.get()?.into(), "style", &format!("--taken:{}", taken as u32));
+            Some(())
+        });
+        let awaits_fallback = Memo::new(move |_| layout.get().awaits_fallback());
+        effect(move |_| {
+            field.get().filter(|_| awaits_fallback.get())?;
+            when_fetched(
+                || faultline_scene::Feature::Patterns.chunk().fetch(),
+                move |()| fallback_arrived.set(()),
+            );
             Some(())
         });
         let renderer = RwSignal::new(Renderer::default());

@@ -163,6 +163,12 @@ impl Arrangement {
         ]
     }
 
+    /// Returns `true` if the machines form a pattern of their own. The other templates place them around a figure, and
+    /// fall back on a pattern only in a window that they don't fit.
+    pub fn is_pattern(&self) -> bool {
+        !matches!(self, Arrangement::Rows | Arrangement::Hub | Arrangement::Sites)
+    }
+
     /// Returns the identifier used in URLs and lessons, such as "ring".
     pub fn slug(&self) -> &'static str {
         match self {

@@ -11,7 +11,7 @@ use crate::waiting::{self, WaitingArea};
 use crate::{Casting, Frame, Gremlin, Item, Layout, Point, Rect, Scene};
 use crate::{buttons, figure, messages, screen, tools};
 
-/// A part of the stage that depends on what happens in a run, so that a [`Casting`] can't tell whether it's needed.
+/// A part of the stage that depends on the run or the template, so that a [`Casting`] can't tell whether it's needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {
     /// Handles and waiting messages.
@@ -20,6 +20,8 @@ pub enum Feature {
     Partitions,
     /// The gremlin.
     Gremlin,
+    /// The search for the best sizes of a pattern of machines. See [`crate::Arrangement::is_pattern`].
+    Patterns,
 }
 
 impl Feature {
@@ -29,6 +31,7 @@ impl Feature {
             Feature::Moves => MOVES.chunk(),
             Feature::Partitions => PARTITIONS.chunk(),
             Feature::Gremlin => GREMLIN.chunk(),
+            Feature::Patterns => PATTERNS.chunk(),
         }
     }
 }
@@ -49,7 +52,7 @@ pub fn chunks_for(casting: &Casting) -> Vec<&'static Chunk> {
 
 /// Returns the chunks for everything but figures, screens and the gremlin.
 pub fn common_chunks() -> Vec<&'static Chunk> {
-    vec![MOVES.chunk(), PARTITIONS.chunk(), TOOLS.chunk()]
+    vec![MOVES.chunk(), PARTITIONS.chunk(), TOOLS.chunk(), PATTERNS.chunk()]
 }
 
 /// Returns every chunk of this crate.
@@ -110,3 +113,5 @@ code! {
 code! { replays: pub(crate) static GREMLIN: fn(&mut Frame, &Layout, &Gremlin) = Frame::draw_gremlin }
 
 code! { stage_sites: pub(crate) static TWO_SITES: fn(&Composer<'_>) -> Option<Layout> = |it| it.two_sites() }
+
+code! { stage_patterns: pub(crate) static PATTERNS: fn(&Composer<'_>) -> Option<Layout> = |it| it.network() }

@@ -32,7 +32,7 @@ impl Planner {
             return last.layout.clone();
         }
         let layout = plan_after(precedent.map(|last| &last.layout), needs, arrangement, canvas);
-        self.last = Some(Plan {
+        self.last = (!layout.awaits_fallback()).then(|| Plan {
             needs: needs.clone(),
             arrangement: arrangement.clone(),
             canvas,

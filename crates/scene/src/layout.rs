@@ -15,7 +15,7 @@ pub(crate) use self::dock::{Dock, DockNeeds};
 use self::network::Flaws;
 use crate::bubble_slots::BubbleSlots;
 use crate::card::{self, Size};
-use crate::chunks::{MOVES, TWO_SITES};
+use crate::chunks::{MOVES, PATTERNS, TWO_SITES};
 use crate::figure::{self, FigureNeeds, HostedNodes};
 use crate::geometry::{Point, Rect, rect};
 use crate::props::Button;
@@ -124,6 +124,11 @@ impl Layout {
         self.canvas.height
     }
 
+    /// Returns `true` if the layout has to be planned again once [`crate::Feature::Patterns`] has been fetched.
+    pub fn awaits_fallback(&self) -> bool {
+        self.flaws.is_incomplete() && !PATTERNS.chunk().is_loaded()
+    }
+
     /// Leaves out the wires of the idle links, except those that have a fault or a handle.
     pub(crate) fn hide_wires(&mut self, links: &[Link], is_idle: impl Fn(&Link) -> bool) {
         for link in links.iter().filter(|link| link.is_plain() && is_idle(link)) {
@@ -206,13 +211,20 @@ pub(crate) fn plan_after(
     arrangement: &Arrangement,
     canvas: Canvas,
 ) -> Layout {
-    let with_height = |height: f64| {
-        Composer::new(precedent, needs, arrangement, Canvas { height, spare_height: 0.0, ..canvas }).compose()
+    let fit = |fallbacks: &'static [Arrangement]| {
+        let with_height = |height: f64| {
+            let canvas = Canvas { height, spare_height: 0.0, ..canvas };
+            Composer::new(precedent, needs, arrangement, canvas).compose(fallbacks)
+        };
+        match height::fixed(needs, arrangement) {
+            Some(height) => with_height(canvas.nearest_height(height)),
+            None => height::grow(precedent, needs, canvas, &with_height),
+        }
     };
-    match height::fixed(needs, arrangement) {
-        Some(height) => with_height(canvas.nearest_height(height)),
-        None => height::grow(precedent, needs, canvas, &with_height),
-    }
+    let around_figure = (!arrangement.is_pattern()).then(|| fit(&[]));
+    around_figure
+        .filter(|it| !it.flaws.is_incomplete() || it.awaits_fallback())
+        .unwrap_or_else(|| fit(&DEFAULTS))
 }
 
 /// Returns a layout with nothing in it.
@@ -336,10 +348,10 @@ impl<'n> Composer<'n> {
         }
     }
 
-    fn compose(&self) -> Layout {
+    fn compose(&self, fallbacks: &'static [Arrangement]) -> Layout {
         let mut layout = self.apply();
         if layout.flaws.is_incomplete() {
-            for default in DEFAULTS.iter().filter(|it| *it != self.arrangement) {
+            for default in fallbacks.iter().filter(|it| *it != self.arrangement) {
                 let other = layout.flaws.is_incomplete().then(|| self.with(default).apply());
                 layout = other.filter(|it| it.flaws.serious() < layout.flaws.serious()).unwrap_or(layout);
             }
@@ -378,7 +390,7 @@ impl<'n> Composer<'n> {
                 TWO_SITES.get().ok().and_then(|two_sites| two_sites(self))
             }
             Arrangement::Sites => None,
-            _ => self.network(),
+            _ => PATTERNS.get().ok().and_then(|network| network(self)),
         };
         layout.unwrap_or_else(|| Layout { flaws: Flaws::nothing_fits(), ..self.empty_layout() })
     }

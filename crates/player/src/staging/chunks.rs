@@ -10,6 +10,7 @@ const CUTTING_WORDS: [&str; 5] = ["cut", "partition", "isolate", "chaos", "plan"
 /// Returns the chunks that draw whatever can happen in a step without Details.
 pub(crate) fn stage_chunks(lesson: &Lesson, index: usize) -> Vec<&'static Chunk> {
     let mut chunks = chunks_for(&lesson.casting_at(index));
+    chunks.extend(lesson.layout_at(index).is_pattern().then(|| Feature::Patterns.chunk()));
     let Some(step) = lesson.steps.get(index) else { return chunks };
     // These steps take over another step's run, search for runs, or offer faults in menus.
     let is_open_ended = step.stage.is_none()

@@ -105,7 +105,7 @@ struct Cards {
 impl Composer<'_> {
     /// Lays out a pattern of machines and the figure. Returns `None` if the cast doesn't suit the template, or if not
     /// even the smallest cards fit.
-    pub(super) fn network(&self) -> Option<Layout> {
+    pub(crate) fn network(&self) -> Option<Layout> {
         // The tall form of a cluster uses the corners, which a large one needs in an embed too.
         let is_packed =
             self.needs.has_tools && *self.arrangement == Arrangement::Cluster && self.needs.nodes.len() > 6;
