@@ -1,5 +1,5 @@
 // Runs before the first paint. Shows the prerendered page (`#first`) while the WebAssembly module downloads,
-// and records clicks on it as CSS selectors for src/ui/prerender.rs to replay.
+// and records clicks and the focus on it as CSS selectors for src/ui/prerender.rs to replay.
 {
   const root = document.documentElement;
   const readStorage = (key) => {
@@ -38,13 +38,22 @@
     root.classList.add('first');
   }
 
+  const selectorOf = (element) => {
+    const { children, classList } = element.parentElement;
+    return element.id ? `#${element.id}` : `.${classList[0]} > :nth-child(${[...children].indexOf(element) + 1})`;
+  };
+  addEventListener('focusin', ({ target }) => target.closest?.('#first')?.setAttribute('data-focused', selectorOf(target)));
+  // As in the app, Enter presses the main button unless a control has the focus.
+  addEventListener('keydown', (event) => {
+    if (event.key === 'Enter' && !event.target.closest('a, button, summary')) document.querySelector('.first #first #go')?.click();
+  });
+
   const nodeClicks = [];
   addEventListener('click', ({ target }) => {
     const button = target.closest('#first .app [class] > button, #first .takes > .handle, #first [id^=handle-]');
     const prerendered = button?.closest('#first');
     if (!prerendered || prerendered.querySelector('.answer.mine, [role=alert]')) return;
-    const { children, classList } = button.parentElement;
-    const selector = button.id ? `#${button.id}` : `.${classList[0]} > :nth-child(${[...children].indexOf(button) + 1})`;
+    const selector = selectorOf(button);
     // Every click on a node sends a request, so all of them are replayed. For other buttons, only the last
     // click is replayed. An answer is final.
     if (button.matches('.handle')) nodeClicks.push(selector);

@@ -147,3 +147,21 @@ test('installs the API without animation frames, as in a background tab', async 
   await page.goto('lesson/message-loss/');
   await expect.poll(() => page.evaluate(() => 'faultline' in window)).toBe(true);
 });
+
+test('keeps the keyboard focus when the app takes over', async ({ page, player }) => {
+  const release = await openWithoutApp(page, 'message-loss');
+  await player.option(ANSWER).focus();
+  release();
+  await player.ready();
+  await expect(page.locator('#first')).toHaveCount(0);
+  await expect(player.option(ANSWER)).toBeFocused();
+});
+
+test('replays an early Enter on the main button', async ({ page, player }) => {
+  const release = await openWithoutApp(page, 'raft-elections');
+  await page.keyboard.press('Enter');
+  await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
+  release();
+  await player.ready();
+  await expect.poll(async () => (await player.view()).event).toBeGreaterThan(0);
+});

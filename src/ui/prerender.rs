@@ -13,6 +13,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, MouseEvent};
 
 use crate::ui::script::Script;
+use crate::ui::widgets::{focus_on, is_focus_lost};
 use crate::ui::*;
 
 /// The duration of the `.scene.animating` animation in `style/stage.css`.
@@ -95,6 +96,9 @@ fn remove_prerendered() {
         prerendered.remove();
         // This only fails for an invalid class name.
         let _ = root.class_list().remove_1("first");
+        if let Some(selector) = prerendered.get_attribute("data-focused").filter(|_| is_focus_lost()) {
+            focus_on(&selector);
+        }
     }
 }
 
