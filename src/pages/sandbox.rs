@@ -8,6 +8,7 @@ use std::rc::Rc;
 use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_course::LessonPart;
 use faultline_course::sandbox::Sandbox as Definition;
+use faultline_player::PlaygroundInput;
 use faultline_player::sandbox::default_scenario;
 use saved_run::SavedRun;
 
@@ -89,7 +90,7 @@ fn start(definition: Definition, info: &ProtocolInfo, restored: Option<SavedRun>
     let is_new_run = !is_own && url.startup.position.is_none();
     playback.set_playing(is_new_run && !is_embedded && !url.present && sandbox.plays_by_itself());
     if is_new_run && (is_embedded || url.present) {
-        playback.await_move();
+        sandbox.player.send(PlaygroundInput::Wait);
     }
     saved_run::keep(restored);
     sandbox

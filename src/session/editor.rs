@@ -95,13 +95,11 @@ impl RunEditor {
     }
 
     /// Applies an intervention and shows a warning if it is rejected. In the sandbox, one in the past goes on to play
-    /// its new branch, since it was only the rewind that paused the run. See also [`Playback::await_move`].
+    /// its new branch, since it was only the rewind that paused the run.
     pub fn act_or_warn(self, action: Action) {
         let plays_on = untrack(|| {
             let is_rewound = self.run.cursor() < self.run.len();
-            let is_brief_pause =
-                self.playback.awaits_move() || (is_rewound && self.publisher.shows_details.get());
-            is_brief_pause && !self.playback.reduces_motion()
+            is_rewound && self.publisher.shows_details.get() && !self.playback.reduces_motion()
         });
         match self.act(action) {
             Ok(()) if plays_on => self.playback.play(),

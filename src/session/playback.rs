@@ -30,8 +30,6 @@ pub struct PlaybackState {
     navigator: Navigator,
     controller: Controller,
     is_playing: RwSignal<bool>,
-    /// Whether the page has paused the run only until the learner's first move.
-    awaits_move: StoredValue<bool>,
     speed: RwSignal<Speed>,
     is_slowed: StoredValue<bool>,
     /// The revision of the events that [`Playback::walk_through`] was called for.
@@ -52,7 +50,6 @@ impl Playback {
             navigator: use_navigator(),
             controller: use_controller(),
             is_playing: RwSignal::new(false),
-            awaits_move: StoredValue::new(false),
             speed: RwSignal::new(Speed::default()),
             is_slowed: StoredValue::new(false),
             walked_revision: StoredValue::new(None),
@@ -115,7 +112,6 @@ impl Playback {
 
     /// Pauses playback, brings every pane up to date and announces the event at the cursor.
     pub fn pause(self) {
-        self.awaits_move.set_value(false);
         if self.is_playing.get_untracked() {
             self.is_playing.set(false);
             self.publisher.catch_up();
@@ -131,17 +127,7 @@ impl Playback {
 
     /// Starts or stops playback without an announcement.
     pub fn set_playing(self, is_playing: bool) {
-        self.awaits_move.update_value(|awaits| *awaits &= !is_playing);
         self.is_playing.set_if_changed(is_playing);
-    }
-
-    /// Lets the learner's first move start playback, unless they have played or paused the run by then.
-    pub fn await_move(self) {
-        self.awaits_move.set_value(true);
-    }
-
-    pub(super) fn awaits_move(self) -> bool {
-        self.awaits_move.get_value()
     }
 
     /// Handles a press of Play or Pause. The controller may answer Play by loading its next run.

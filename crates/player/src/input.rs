@@ -145,6 +145,8 @@ pub enum PlaygroundInput {
         control: usize,
         value: usize,
     },
+    /// Lets the run stand still until the learner's next move.
+    Wait,
     /// Makes a dare the current one.
     Pick(usize),
     /// Reveals a dare's next hint.

@@ -9,7 +9,8 @@ use faultline_course::{Control, Playground, Settings};
 use faultline_i18n::tr;
 use faultline_model::NodeId;
 use faultline_scene::{Gesture, Handle, Staging};
-use faultline_sim::{AnyWorld, Scenario, Timeline};
+use faultline_sim::script::{self, Script};
+use faultline_sim::{Act, AnyWorld, Scenario, Timeline};
 
 pub use self::dares::Dares;
 use super::Machine;
@@ -26,8 +27,6 @@ use crate::{AttemptInput, Command, Feedback, Input, PlaygroundInput, Result, Run
 pub(crate) const REWIND_EVENTS: u32 = 32_768;
 /// The number of events that a playground forgets at once. The workbench has to start over each time.
 pub(crate) const FORGOTTEN_EVENTS: u32 = 8_192;
-/// The script commands that configure the system. A control that uses any other is an action, such as a failover.
-const SETTING_VERBS: [&str; 6] = ["tune ", "latency ", "bandwidth ", "lose ", "lie ", "honest "];
 
 /// A change to a control, with the control and its value given by index.
 #[derive(Clone)]
@@ -211,6 +210,7 @@ impl Machine for PlaygroundState {
                 }
                 cx.commands.extend((self.is_waiting && !is_untouched).then_some(Command::Play));
             }
+            Input::Playground(PlaygroundInput::Wait) => self.is_waiting = true,
             Input::Attempt(AttemptInput::Undo) => undo(cx, timeline),
             Input::Playground(PlaygroundInput::Set { control, value }) if cx.shows_attempt() => {
                 self.set(control, value, cx, timeline);
@@ -311,16 +311,29 @@ fn undo(cx: &mut Context, timeline: &Timeline) {
     cx.commands.extend(cx.transport.is_playing().then_some(Command::Play));
 }
 
-/// Returns `true` if a control's script only configures the system.
+/// Returns the interventions in a control's script, which the compiler has checked.
+fn interventions(script: &str) -> Vec<Act> {
+    let Ok(script) = Script::parse(script) else { return vec![] };
+    let intervention = |(_, step): (usize, &script::Step)| match &step.command {
+        script::Command::Act(act) => Some(act.clone()),
+        _ => None,
+    };
+    script.steps().filter_map(intervention).collect()
+}
+
+/// Returns `true` if a control's script only configures the system, as opposed to an action such as a failover.
 fn is_setting(script: &str) -> bool {
-    move_keys(script).into_iter().all(|line| SETTING_VERBS.iter().any(|&verb| line.starts_with(verb)))
+    use Act::{Bandwidth, Latency, MakeByzantine, MakeHonest, SetLoss, Tune};
+    interventions(script).iter().all(|it| {
+        matches!(it, Tune(..) | Latency(..) | Bandwidth(..) | SetLoss(..) | MakeByzantine(..) | MakeHonest(_))
+    })
 }
 
 /// Returns a node that a control's script invokes, but that is down.
 fn crashed_recipient(script: &str, world: &dyn AnyWorld) -> Option<NodeId> {
     let system = world.as_system()?;
-    let recipient = |line: &str| world.cast().find(line.strip_prefix("invoke ")?.split(' ').next()?);
-    move_keys(script).into_iter().filter_map(recipient).find(|&node| !system.is_up(node))
+    let recipient = |act: &Act| if let Act::Invoke(name, _) = act { world.cast().find(name) } else { None };
+    interventions(script).iter().filter_map(recipient).find(|&node| !system.is_up(node))
 }
 
 /// Finds the changes that `run` has made to the controls since `setup`, by the interventions that each value makes.
