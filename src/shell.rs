@@ -28,7 +28,6 @@ use crate::shell::sheets::load_sheet;
 pub use crate::shell::sheets::{Sheet, copy_to_clipboard};
 pub use crate::shell::snippet::{Snippet, SnippetFormat};
 pub use crate::shell::transport::CompactTransport;
-use crate::stage::InputRecorder;
 use crate::ui::widgets::{LazyPane, deferred, lazy};
 use crate::ui::*;
 use crate::workbench::history::StageOrHistory;
@@ -99,9 +98,9 @@ code! {
 }
 code! { panes: static DETAILS }
 chunk! {
-    extras: fn load_status(sheet: RwSignal<Option<Sheet>>, recorder: InputRecorder) -> LazyPane {
+    extras: fn load_status(sheet: RwSignal<Option<Sheet>>) -> LazyPane {
         Rc::new(move || {
-            keys::listen(recorder.finish(), move || {
+            keys::listen(move || {
                 sheet.update(|sheet| {
                     *sheet = if *sheet == Some(Sheet::Keys) { None } else { Some(Sheet::Keys) };
                 });
@@ -114,13 +113,12 @@ chunk! {
 /// The parts that follow a page's header: the open sheet and the status bar. It also listens for the shortcuts.
 #[component]
 pub fn Overlays(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
-    let recorder = InputRecorder::start();
     view! {
         {move || sheet.get().map(|current| {
             let close = Callback::new(move |()| sheet.set(None));
             lazy(tr!("The panel"), move || load_sheet(current, heading, close))
         })}
-        {deferred(move || load_status(sheet, recorder))}
+        {deferred(move || load_status(sheet))}
     }
 }
 

@@ -31,7 +31,7 @@ use faultline_scene::Gesture;
 use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
 
 use self::context::StageContext;
-pub use self::early_input::{EarlyInput, InputRecorder};
+use self::early_input::InputRecorder;
 pub use self::faults::Actions;
 use self::focus::event_target_of;
 use self::particles::ParticleCanvas;

@@ -24,6 +24,7 @@ use super::scroll::{begin_reading, focus_untried_answer, show_feedback};
 use super::status::{stage_config, status};
 use super::{design, end, sandbox};
 use crate::platform::exchange::use_exchange;
+use crate::platform::location::raw_parameter;
 use crate::platform::progress::{ProgressStore, today};
 use crate::platform::visit::{self, Start};
 use crate::session::{
@@ -491,9 +492,8 @@ impl LessonPlayer {
 
     fn show_screen(self, screen: Screen) {
         // A step in the URL overrides the saved progress, so it has to keep up, unless it belongs to a linked run.
-        let url = window().location().href().unwrap_or_default();
-        let (names_step, is_linked_run, is_presenting) =
-            (url.contains("step="), url.contains("#s="), url.contains("present="));
+        let [names_step, is_presenting] = ["step", "present"].map(|name| raw_parameter(name).is_some());
+        let is_linked_run = window().location().hash().is_ok_and(|hash| hash.starts_with("#s="));
         if names_step && !is_linked_run && !is_presenting {
             crate::shell::present::write_url(Some(screen), false);
         }

@@ -63,7 +63,7 @@ pub fn Embed(mut url: PageUrl) -> impl IntoView {
     let (run, navigator, playback) = (use_run().pinned(), use_navigator(), use_playback());
     let mode = use_view_mode();
     // An embed has no room for the list of shortcuts, so show a summary.
-    keys::listen(None, move || {
+    keys::listen(move || {
         notify(
             Severity::Info,
             tr!(

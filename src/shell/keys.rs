@@ -10,7 +10,6 @@ use crate::session::{
     Controller, CurrentRun, Navigator, Playback, RunEditor, Selection, StageSetup, StepDirection, Target,
     use_controller, use_editor, use_navigator, use_playback, use_run, use_selection, use_stage_setup,
 };
-use crate::stage::EarlyInput;
 use crate::stage::faults::{keep_focus_on_stage, parse_target_id, shortcut_action};
 use crate::ui::widgets::focus_on;
 use crate::ui::*;
@@ -37,9 +36,8 @@ pub const SHORTCUTS: [(&[&str], &str); 18] = [
     (&["?"], msg!("Show keyboard shortcuts")),
 ];
 
-/// Handles shortcuts, starting with `early_input`, until the current owner is cleaned up. `show_help` opens the help
-/// dialog.
-pub fn listen(early_input: Option<EarlyInput>, show_help: impl Fn() + 'static) {
+/// Handles shortcuts until the current owner is cleaned up. `show_help` opens the help dialog.
+pub fn listen(show_help: impl Fn() + 'static) {
     let shortcuts = Shortcuts {
         run: use_run(),
         navigator: use_navigator(),
@@ -59,12 +57,6 @@ pub fn listen(early_input: Option<EarlyInput>, show_help: impl Fn() + 'static) {
             event.prevent_default();
         }
     };
-    // The stage replays the keys that were pressed on a knob.
-    if let Some(EarlyInput::Key(event)) = early_input
-        && !is_within(&event, "[role=slider]")
-    {
-        on_keydown(event);
-    }
     on_window(keydown, on_keydown);
 }
 

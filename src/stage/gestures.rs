@@ -71,7 +71,10 @@ pub fn listen(stage: StageContext, early_input: Option<EarlyInput>) {
         Gestures { stage, gesture: StoredValue::new(Gesture::None), pointers: StoredValue::new(vec![]) };
     match early_input {
         Some(EarlyInput::Pointer(stroke)) => gestures.replay(&stroke),
-        Some(EarlyInput::Key(event)) if is_within(&event, ".stage-field") => handle_key(stage, &event),
+        // The page's shortcuts are in the same chunk, so they are listening too by then.
+        Some(EarlyInput::Key(event)) if !event.default_prevented() => {
+            request_animation_frame(move || _ = event.target().map(|target| target.dispatch_event(&event)));
+        }
         _ => {}
     }
     on_element(&field, ev::pointerdown, move |event| gestures.press(&event));

@@ -146,11 +146,14 @@ fn opposite(gesture: Gesture) -> Option<Gesture> {
 /// Keeps the classes and attributes up to date that depend on more than an item itself.
 fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
     // A handle can be enabled without any item being rebuilt.
-    effect(move |_| {
+    effect(move |had_disabled: Option<bool>| {
         rebuilt.track();
-        let field = stage.field.get()?;
-        mark_disabled(&field, &stage.scene.get().handles);
-        Some(())
+        let handles = &stage.scene.get().handles;
+        let has_disabled = handles.iter().any(|handle| handle.is_disabled);
+        if let Some(field) = stage.field.get().filter(|_| has_disabled || had_disabled == Some(true)) {
+            mark_disabled(&field, handles);
+        }
+        has_disabled
     });
     effect(move |_| {
         rebuilt.track();
