@@ -160,6 +160,9 @@ fn Field(stage: StageContext) -> impl IntoView {
             on:pointerleave=move |_| stage.selection.highlight(None)
         >
             <Picture stage/>
+            <Show when=move || stage.setup.config().is_slowed && stage.playback.is_playing()>
+                <span class="slow-motion">{tr!("Slow motion")}</span>
+            </Show>
             <Show when=move || stage.has_had_particles.get()>
                 {deferred(move || load_canvas(stage))}
             </Show>

@@ -19,19 +19,7 @@ export async function axeViolations(page: Page, within = 'html', rules?: string[
     async ({ within, rules }) => (await axe.run(within, { resultTypes: ['violations'], ...(rules && { runOnly: rules }) })).violations,
     { within, rules },
   );
-  // axe takes all the text on a node's card for its label, but only the name is one. The rest is state.
-  const findLabeledCards = (frame: Frame) => frame.locator('.picture [id^="node-"]').evaluateAll((cards) =>
-    cards
-      .filter((card) => {
-        const name = card.querySelector('text.name')?.textContent?.replace('…', '');
-        return name !== undefined && card.getAttribute('aria-label')!.includes(name);
-      })
-      .map((card) => `#${card.id}`),
-  );
-  const labeledCards = (await Promise.all(page.frames().map(findLabeledCards))).flat();
-  const mismatch = violations.find(({ id }) => id === 'label-content-name-mismatch');
-  if (mismatch) mismatch.nodes = mismatch.nodes.filter(({ target }) => !labeledCards.includes(`${target.at(-1)}`));
-  return violations.filter(({ nodes }) => nodes.length > 0).map(({ id, nodes }) => {
+  return violations.map(({ id, nodes }) => {
     const targets = nodes.slice(0, 3).map((node) => `${node.target} ${node.any[0]?.message ?? node.all[0]?.message ?? ''}`);
     return `${id}: ${targets.join(' | ')}`;
   });

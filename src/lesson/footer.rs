@@ -92,7 +92,7 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
     let has_no_main = move || text.read().is_none();
     let has_only_skip = move || can_skip.get() && has_no_main() && pager.has_one_card() && !has_hint.get();
     view! {
-        <div class="lesson-foot" class:no-main=has_no_main class:only-skip=has_only_skip>
+        <div class="lesson-foot" class:may-skip=!player.lesson().is_playground() class:no-main=has_no_main class:only-skip=has_only_skip>
             {pager.buttons()}
             <button
                 type="button" id="go" class="go" class:soft=is_soft class:stuck=is_stuck

@@ -122,17 +122,19 @@ pub fn checklist(items: Vec<String>, ticks: Memo<Vec<Option<bool>>>) -> View {
 pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
     let budget = Memo::new(move |_| {
         player.read(|it| {
-            let offer = it.task().filter(|task| !task.is_over())?.offer();
-            Some(offer.rules?.remaining(&offer.spent))
+            let offer = it.task().filter(|task| !task.is_over() || !task.is_won())?.offer();
+            Some([offer.rules?.remaining(&offer.spent), offer.rules?.remaining_requests(&offer.spent)])
         })
     });
     let dead_end = Memo::new(move |_| player.read(|it| it.task()?.dead_end().map(str::to_owned)));
     let remark = Memo::new(move |_| player.read(task_remark));
     let budget = move || {
-        let faults = budget.get().filter(|faults| !faults.is_empty())?.into_iter();
-        let faults =
-            faults.map(|(text, is_spent)| view! { " "<b class:spent=is_spent>{text}</b> }).collect_view();
-        Some(view! { <p class="budget">{tr!("Left:")}{faults}</p> })
+        let [faults, requests] = budget.get().filter(|limits| limits.iter().any(|it| !it.is_empty()))?;
+        let pills = |limits: Vec<(String, bool)>, is_request: bool| {
+            let pill = |(text, is_spent): (String, bool)| view! { " "<b class:request=is_request class:spent=is_spent>{text}</b> };
+            limits.into_iter().map(pill).collect_view()
+        };
+        Some(view! { <p class="budget">{tr!("Left:")}{pills(faults, false)}{pills(requests, true)}</p> })
     };
     let dead_end = move || {
         let back = move |event| {

@@ -318,8 +318,8 @@ impl LessonPlayer {
         }
         let mut commands = self.update(Touch::Tap(target).into());
         let config = untrack(|| self.setup.config());
-        if config.has_menus && !config.inspects {
-            // A tap that makes no move opens a menu, instead of only getting a remark.
+        if config.has_menus && !config.inspects && !matches!(target, scene::Target::Message(_)) {
+            // A tap that makes no move opens a menu, instead of only getting a remark. Envelopes behave as in a task.
             commands.retain(|command| !matches!(command, Command::Show(Feedback::Remark(..))));
         }
         let is_handled = !commands.is_empty();
@@ -371,8 +371,11 @@ impl LessonPlayer {
         let is_intervention = || untrack(|| self.run.with_timeline(|it| it.action_at(it.cursor()).is_some()));
         let (is_event, is_seek) = (matches!(input, Input::Event), matches!(input, Input::Seek));
         let before = matches!(input, Input::Tick(_)).then(animation_state);
+        let is_slowed = || self.player.with_value(|it| it.run().map(faultline_player::Playback::is_slowed));
+        let was_slowed = is_slowed();
         let commands = self.update(input);
         let is_routine = (before.is_some() || is_seek || is_event && is_intervention() != Some(true))
+            && was_slowed == is_slowed()
             && commands.iter().all(|command| matches!(command, Command::Advance(_) | Command::Yield));
         let flow = self.execute(commands);
         if !is_routine {

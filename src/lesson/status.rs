@@ -1,9 +1,9 @@
 //! The stage configuration and the status that a lesson publishes to the session.
 
 use faultline_course::{Step, StepPane, plain_text};
-use faultline_player::Player;
 use faultline_player::activity::{OrderingState, PlaygroundState};
 use faultline_player::runner::{LessonRunner, Screen};
+use faultline_player::{Playback, Player};
 
 use crate::session::{AnswerStatus, GoalStatus, LessonStatus, StageConfig};
 
@@ -23,6 +23,7 @@ pub fn stage_config(player: &Player) -> StageConfig {
         pauses_time: player.task().is_some() || player.activity().design().is_some(),
         awaits_move: player.playground().is_some_and(PlaygroundState::is_waiting)
             || player.task().is_some_and(|it| !it.is_over() && !it.is_won() && it.dead_end().is_none()),
+        is_slowed: player.run().is_some_and(Playback::is_slowed),
         show_diagram: step.is_some_and(|step| step.show == Some(StepPane::Diagram)),
         show_ordering: player.ordering().is_some(),
         solves_ordering: player.ordering() == Some(OrderingState::Revealed),

@@ -28,6 +28,8 @@ pub struct StageConfig {
     pub pauses_time: bool,
     /// Whether an attempt that can still be won is waiting for the learner's next move.
     pub awaits_move: bool,
+    /// Whether a playground is in slow motion after a move.
+    pub is_slowed: bool,
     /// Whether the space-time diagram is shown below the stage.
     pub show_diagram: bool,
     /// Whether the operation-ordering exercise replaces the stage.

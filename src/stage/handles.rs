@@ -14,6 +14,7 @@ use super::context::StageContext;
 use super::faults::target_id;
 use super::renderer::set;
 use crate::session::Target;
+use crate::ui::*;
 
 /// Returns the ID of a handle's element.
 pub fn handle_id(gesture: Gesture) -> String {
@@ -96,9 +97,21 @@ pub fn mark_disabled(field: &Element, handles: &[Handle]) {
     }
 }
 
-/// Tells assistive technology where each knob is.
-pub fn describe_knobs(field: &Element, handles: &[Handle]) {
+/// Tells assistive technology where each knob is, and what activating a message does.
+pub fn describe_handles(field: &Element, handles: &[Handle]) {
     for handle in handles {
+        if let Gesture::Deliver(id) | Gesture::Catch(id) = handle.gesture
+            && let Some(message) = element_in(field, &target_id(&Target::Msg(id)))
+        {
+            let is_waiting = handle.gesture == Gesture::Deliver(id);
+            let effect = if is_waiting {
+                tr!("Waiting. Activate to deliver it")
+            } else {
+                tr!("Moving. Activate to catch it")
+            };
+            set(&message, "aria-description", effect);
+            continue;
+        }
         let element = element_in(field, &handle_id(handle.gesture));
         if let Some((element, (_, label))) = element.zip(handle.stops.get(handle.stop)) {
             set(&element, "aria-valuemin", "0");

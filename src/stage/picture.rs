@@ -10,7 +10,7 @@ use web_sys::Element;
 
 use super::context::StageContext;
 use super::focus::{focus, update_tab_stop};
-use super::handles::{describe_knobs, element_in, handle_id, mark_disabled};
+use super::handles::{describe_handles, element_in, handle_id, mark_disabled};
 use super::particles::ParticleButtons;
 use super::partition::Sketch;
 use super::renderer::{Motion, TINY_CARD_PX, set};
@@ -179,7 +179,7 @@ fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
             scene.hosted.iter().filter(|&&node| can_move(stage, node)).map(|&node| Target::Node(node)),
         );
         mark(&field, "movable", &targets);
-        describe_knobs(&field, &scene.handles);
+        describe_handles(&field, &scene.handles);
         update_tab_stop(&field);
         // A status is a live region by default, but a running count would flood screen readers.
         let (banner, element) = (scene.banner.as_ref()?, field.query_selector("svg [role=status]").ok()??);

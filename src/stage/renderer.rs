@@ -250,7 +250,7 @@ impl Sprite {
             set(
                 &self.inner,
                 "aria-label",
-                if item.key == Key::Banner { tr!("Outcome") } else { &item.label },
+                &if item.key == Key::Banner { tr!("Outcome").to_owned() } else { item.accessible_name() },
             );
         }
         if old.is_none_or(|old| old.marks != item.marks) {

@@ -76,6 +76,15 @@ fn outdated_message(world: &dyn AnyWorld) -> Option<MsgId> {
         .find_map(|message| (message.epoch? < world.node(message.to.node)?.epoch?).then_some(message.msg_id))
 }
 
+/// Returns the messages that wait on a link that is cut.
+fn cut_off_messages(world: &dyn AnyWorld) -> Vec<MsgId> {
+    let links = world.stage_view().links;
+    let is_cut = |it: &PendingMessage| {
+        links.iter().any(|link| link.cut && (link.from.node, link.to.node) == (it.from, it.to))
+    };
+    messages(world).into_iter().filter(|it| it.is_caught && is_cut(it)).map(|it| it.id).collect()
+}
+
 /// Returns the pending timers of all nodes.
 pub fn timers(world: &dyn AnyWorld) -> Vec<PendingTimer> {
     let mut timers = vec![];
@@ -418,6 +427,9 @@ impl Rules {
             _ => {}
         }
         actions.into_iter().try_for_each(|action| board.act(action))?;
+        if matches!(chosen.gesture, Gesture::Cut(..) | Gesture::Partition) {
+            cut_off_messages(board.world()).into_iter().try_for_each(|id| board.act(Action::Drop(id)))?;
+        }
         self.settle(board);
         if self.flow > Duration::ZERO {
             // A timeline doesn't record the idle time after its last event, so the flow ends with an event.

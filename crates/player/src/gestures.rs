@@ -1,7 +1,7 @@
 //! Turns taps, drags and swipes on the stage into legal moves, or says why they make none.
 
-use faultline_course::Rules;
 use faultline_course::moves::{OpenMove, Spent, only_partition};
+use faultline_course::{FaultMove, Rules};
 use faultline_i18n::tr;
 use faultline_model::{Cast, Duration, MsgId, NodeId};
 use faultline_scene::{Face, Gesture, Overlay, Scene, Target, Travel};
@@ -91,8 +91,10 @@ impl GestureRecognizer {
             };
         }
         let mut moves = offer.moves.iter().filter(|it| it.gesture.is_on(target));
+        // Nothing about a machine says that a tap would break it, so that takes its button.
+        let needs_button = |gesture: Gesture| gesture.node().is_some() && FaultMove::of(gesture).is_some();
         match (moves.next(), moves.next()) {
-            (Some(&only), None) if !matches!(only.gesture, Gesture::Skew(_)) => self.press(only, offer, cast),
+            (Some(&only), None) if !needs_button(only.gesture) => self.press(only, offer, cast),
             _ => Intent::Inspect(Some(target)),
         }
     }

@@ -158,7 +158,8 @@ pub enum PlaygroundInput {
 /// Something that the learner does on the stage, with a pointer or the keyboard.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Touch {
-    /// Taps a machine, a message or a wire. It makes a move if the target has exactly one, and otherwise gets a remark.
+    /// Taps a machine, a message or a wire. It makes a move if the target has exactly one, unless that is a machine's
+    /// fault. Otherwise it gets a remark.
     Tap(Target),
     /// Asks for a response to a tap that had no effect, on a target or else on the ground.
     Explain(Option<Target>),

@@ -22,6 +22,7 @@ mod command;
 mod context;
 pub mod deck;
 pub mod demonstration;
+pub mod futile;
 pub mod gestures;
 mod input;
 mod knobs;

@@ -48,6 +48,10 @@ const MAX_QUIET_EVENTS: u32 = 32;
 const MAX_FOLLOWED_MESSAGES: usize = 80;
 /// The shortest segment while more than [`MAX_FOLLOWED_MESSAGES`] are in flight.
 const BUSY_SEGMENT_MS: f64 = 250.0;
+/// The screen time for which slow motion lasts.
+const SLOW_MOTION_MS: f64 = 4_500.0;
+/// The last part of that time, in which playback returns to its normal speed.
+const SPEED_UP_MS: f64 = 1_000.0;
 /// The maximum number of events to simulate when looking ahead.
 const MAX_LOOKAHEAD_EVENTS: u32 = 600;
 
@@ -115,6 +119,23 @@ pub struct Playhead {
     elapsed_ms: f64,
     /// The number of interventions when `segment` began. A new one invalidates it.
     intervention_count: usize,
+    slow_motion: SlowMotion,
+}
+
+/// The slower playback after a move in a playground, which leaves time for the next one.
+#[derive(Clone, Copy, Debug, Default)]
+struct SlowMotion {
+    factor: f64,
+    remaining_ms: f64,
+}
+
+impl SlowMotion {
+    /// Lets `delta_ms` of screen time pass, and returns what it's worth at the normal speed.
+    fn pass(&mut self, delta_ms: f64) -> f64 {
+        let strength = (self.remaining_ms / SPEED_UP_MS).min(1.0);
+        self.remaining_ms = (self.remaining_ms - delta_ms).max(0.0);
+        delta_ms / (1.0 + (self.factor - 1.0) * strength)
+    }
 }
 
 impl Playhead {
@@ -132,7 +153,7 @@ impl Playhead {
             (self.segment, self.elapsed_ms) = (Some(segment), 0.0);
         }
         let segment = self.segment.as_ref()?;
-        self.elapsed_ms += delta_ms;
+        self.elapsed_ms += self.slow_motion.pass(delta_ms);
         let is_last = self.elapsed_ms >= segment.screen_ms;
         let fraction = if is_last { 1.0 } else { self.elapsed_ms / segment.screen_ms };
         let is_waiting = segment.from == segment.until && !is_last;
@@ -146,6 +167,18 @@ impl Playhead {
             self.segment = None;
         }
         Some(advance)
+    }
+
+    /// Plays `factor` times slower for the next few seconds. Factors below 2 have no effect.
+    pub fn slow_down(&mut self, factor: u8) {
+        if factor > 1 {
+            self.slow_motion = SlowMotion { factor: factor.into(), remaining_ms: SLOW_MOTION_MS };
+        }
+    }
+
+    /// Returns `true` while [`Playhead::slow_down`] is in effect.
+    pub fn is_slowed(&self) -> bool {
+        self.slow_motion.remaining_ms > 0.0
     }
 
     /// Abandons the current segment, so that the next one starts from the time of the last event.

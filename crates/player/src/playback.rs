@@ -178,6 +178,11 @@ impl Playback {
         self.end.is_some_and(|end| timeline.cursor() >= end)
     }
 
+    /// Returns `true` while the run plays in slow motion.
+    pub fn is_slowed(&self) -> bool {
+        self.animation.playhead.is_slowed()
+    }
+
     /// Returns a value that changes whenever a tick changes the staging without running an event.
     pub fn animation_state(&self, timeline: &Timeline) -> (usize, bool, bool) {
         let Animation { playhead, hold_ms, .. } = &self.animation;

@@ -160,7 +160,7 @@ impl Rehearsal {
 pub struct AttemptResult {
     /// Whether any of the step's goals was met.
     pub goal_met: bool,
-    /// The index of the mistake that ended the attempt, within its goal.
+    /// The index of the first mistake in the attempt, within its goal.
     pub mistake: Option<usize>,
     /// The number of moves made. Moves listed after the attempt was over aren't made.
     pub moves_made: usize,

@@ -1,5 +1,6 @@
 mod dares;
 mod design;
+mod fairness;
 mod hands;
 mod puzzles;
 mod questions;

@@ -32,10 +32,11 @@ pub(crate) fn verb(gesture: Gesture, text: &str) -> &str {
 
 /// Returns a handle's accessible name.
 pub(crate) fn name(handle: &Handle, node: &Node) -> String {
+    let node = if node.takes_tools { &node.key } else { &node.name };
     match handle.gesture {
         Gesture::Request(..) => handle.text.clone(),
-        Gesture::Skew(_) => tr!("Clock of {node}", node = node.key),
-        gesture => join(" ", &[verb(gesture, &handle.text), &node.key]),
+        Gesture::Skew(_) => tr!("Clock of {node}"),
+        gesture => join(" ", &[verb(gesture, &handle.text), node]),
     }
 }
 

@@ -79,7 +79,9 @@ pub fn describe(
     let messages = live
         .chain(lost)
         .filter(|(message, _)| is_visible(message.from.node, message.to.node))
-        .map(|(message, travel)| describe_message(message, travel, casting, overlay, is_crowded(message)))
+        .map(|(message, travel)| {
+            describe_message(message, travel, &scene, casting, overlay, is_crowded(message))
+        })
         .collect();
     let links = describe_links(
         view.links.iter().filter(|link| is_visible(link.from.node, link.to.node)),
@@ -499,6 +501,7 @@ fn travel(message: &InFlightMessage, overlay: &Overlay, held_at: Option<Time>) -
 fn describe_message(
     view: &InFlightMessage,
     travel: Travel,
+    scene: &Scene,
     casting: &Casting,
     overlay: &Overlay,
     is_crowded: bool,
@@ -515,8 +518,8 @@ fn describe_message(
             let route = tr!(
                 "{message} from {from} to {to}",
                 message = spoken,
-                from = view.from.name,
-                to = view.to.name
+                from = scene.spoken_name(view.from.node),
+                to = scene.spoken_name(view.to.node)
             );
             // Speech input finds a button by its visible text, so the name has to include the label.
             join(": ", &[&route, if *spoken == label { "" } else { &label }])

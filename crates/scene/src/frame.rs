@@ -782,7 +782,7 @@ fn link_button(layout: &Layout, scene: &Scene, cards: &[Item], from: NodeId, to:
     let mut pen = Pen::default();
     let start = plug(layout, cards, from, wire.at(wire.visible[0]));
     pen.add("reach", Shape::Polyline(start.into_iter().chain(wire.points(12).take(count)).collect()));
-    let label = tr!("link {from} to {to}", from = scene.node(from)?.key, to = scene.node(to)?.key);
+    let label = tr!("link {from} to {to}", from = scene.spoken_name(from), to = scene.spoken_name(to));
     let bounds = Rect::around(wire.at(interpolate(wire.visible, 0.25)), 16.0, 16.0);
     Some(Item { label, ..Item::decoration(Key::Link(from, to), "link", bounds, pen) })
 }

@@ -355,6 +355,11 @@ pub enum Travel {
 }
 
 impl Scene {
+    /// Returns what accessible names call a node: its name in the picture or, in the sandbox, the ID that scripts use.
+    pub(crate) fn spoken_name(&self, id: NodeId) -> &str {
+        self.node(id).map_or("", |node| if self.has_tools { &node.key } else { &node.name })
+    }
+
     /// Returns the visible node with the given ID.
     pub fn node(&self, id: NodeId) -> Option<&Node> {
         self.nodes.binary_search_by_key(&id, |node| node.id).ok().map(|index| &self.nodes[index])

@@ -3,11 +3,12 @@
 use std::fmt::{self, Write};
 use std::ops::Range;
 
+use faultline_i18n::tr;
 use faultline_model::Hue;
 use faultline_model::text::escape;
 
 use crate::mark::{Align, Mark, Shape};
-use crate::{Frame, Item, Point, art};
+use crate::{Frame, Item, Key, Point, art};
 
 /// Returns a hue's name in the style sheet's `data-hue` attribute.
 pub fn hue_name(hue: Hue) -> &'static str {
@@ -130,9 +131,31 @@ impl Item {
             let changed = is_value && previous.is_some_and(|previous| !previous.marks.contains(mark));
             // Writing to a string can't fail.
             let _ = mark.write(&mut out, changed);
+            if matches!((self.key, &mark.shape), (Key::Node(_), Shape::Text(..))) {
+                // Without a zero-width space, a card's texts would run together into one word of its content.
+                out.insert(out.len() - "</text>".len(), '\u{200b}');
+            }
         }
         out
     }
+
+    /// Returns the item's accessible name. Speech input finds a machine by the words on it (WCAG 2.5.3), so they follow
+    /// its label, unless that already has them in the same order.
+    pub fn accessible_name(&self) -> String {
+        let marks = self.marks.iter().filter(|_| matches!(self.key, Key::Node(_)));
+        let text = marks.filter_map(|mark| Some(mark.text()?.0)).collect::<Vec<_>>().join(" ");
+        if words(&self.label).contains(&words(&text)) {
+            return self.label.clone();
+        }
+        tr!("{name}, shown as “{text}”", name = self.label)
+    }
+}
+
+/// Returns the words of `text` in lowercase, each between spaces.
+fn words(text: &str) -> String {
+    let is_separator = |it: char| it.is_ascii_punctuation() || " ·…".contains(it);
+    let words = text.split(is_separator).filter(|word| !word.is_empty());
+    words.fold(" ".to_owned(), |all, word| all + &word.to_ascii_lowercase() + " ")
 }
 
 impl Frame {
@@ -176,7 +199,7 @@ impl Frame {
         let labels = self
             .items
             .iter()
-            .filter(|item| !matches!(item.key, crate::Key::Link(..)))
+            .filter(|item| !matches!(item.key, Key::Link(..)))
             .map(|item| item.label.as_str());
         labels.filter(|label| !label.is_empty()).take(16).collect::<Vec<_>>().join(". ")
     }

@@ -2,18 +2,21 @@
 //!
 //! Times are in seconds on screen, at the playground's speed.
 
+mod unhurried;
+
 use std::mem::discriminant;
 
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::runs::run_script;
 use faultline_course::{Goal, Lesson, Playground, Settings, plain_text};
-use faultline_model::{Cast, Duration, Kind, Purpose, Rng};
+use faultline_model::{Cast, Duration, Kind, Purpose, Rng, Time};
 use faultline_player::Watcher;
 use faultline_player::moves::move_keys;
 use faultline_player::prepare::prepare_setup;
 use faultline_scene::Gesture;
 use faultline_sim::Timeline;
 
+pub(super) use self::unhurried::check_pace;
 use super::{LessonCheck, Report, step_subject};
 
 /// The time for which the system keeps running after a solution, while the learner reads its explanation.
@@ -39,17 +42,8 @@ const MAX_UNTIL_EVENTS: u32 = 1_500;
 /// Checks the goals of a step's playground. A sample tries only `percent` of the single moves and the random plays, and
 /// doesn't repeat the solutions later in the run.
 pub(super) fn check_dares(lesson: &Lesson, index: usize, percent: u32, report: &mut Report) {
-    let step = &lesson.steps[index];
-    let Some(playground) = step.playground.as_ref().filter(|_| !step.goals.is_empty()) else { return };
-    // Another check reports a setup that fails.
-    let Ok(setup) = prepare_setup(lesson, index, &Settings::default()) else { return };
-    let start = Play {
-        playground,
-        per_second: step.per_second.unwrap_or(Duration::millis(1_000)),
-        watcher: Watcher::new(&[], &step.goals, &setup.timeline),
-        timeline: setup.timeline,
-        earned: vec![],
-    };
+    let Some(start) = Play::new(lesson, index) else { return };
+    let (step, playground) = (&lesson.steps[index], start.playground);
     let mut record = |label: &str, result| {
         let subject = format!("{}, {label}", step_subject(lesson, index));
         report.record(LessonCheck::DaresAreIndependent, &subject, result);
@@ -232,7 +226,17 @@ fn copy(timeline: &Timeline) -> Timeline {
     copy
 }
 
-impl Play<'_> {
+impl<'l> Play<'l> {
+    /// Opens a step's playground, if it has one with goals. Another check reports a setup that fails.
+    fn new(lesson: &'l Lesson, index: usize) -> Option<Play<'l>> {
+        let step = &lesson.steps[index];
+        let playground = step.playground.as_ref().filter(|_| !step.goals.is_empty())?;
+        let timeline = prepare_setup(lesson, index, &Settings::default()).ok()?.timeline;
+        let per_second = step.per_second.unwrap_or(Duration::millis(1_000));
+        let watcher = Watcher::new(&[], &step.goals, &timeline);
+        Some(Play { playground, per_second, watcher, timeline, earned: vec![] })
+    }
+
     fn has_earned(&self, dare: &Goal) -> bool {
         self.earned.contains(&dare.id)
     }
@@ -246,7 +250,14 @@ impl Play<'_> {
     }
 
     fn wait(&mut self, seconds: f64) {
-        let until = self.timeline.world().now() + Duration((self.per_second.0 as f64 * seconds) as u64);
+        self.run_to(self.now() + Duration((self.per_second.0 as f64 * seconds) as u64));
+    }
+
+    fn now(&self) -> Time {
+        self.timeline.world().now()
+    }
+
+    fn run_to(&mut self, until: Time) {
         for _ in 0..MAX_WAIT_EVENTS {
             if self.timeline.next_due().is_none_or(|due| due > until) {
                 return self.timeline.wait(until);
@@ -256,13 +267,15 @@ impl Play<'_> {
         }
     }
 
-    /// Performs the lines of a script, and skips those that fail.
-    fn perform(&mut self, lines: &[&str]) {
+    /// Performs the lines of a script, and skips those that fail. Returns `true` if none does.
+    fn perform(&mut self, lines: &[&str]) -> bool {
+        let mut is_complete = true;
         for line in lines {
             let from = self.timeline.cursor();
             let limit = if line.starts_with("run until") { MAX_UNTIL_EVENTS } else { MAX_WAIT_EVENTS };
             let mut ahead = copy(&self.timeline).with_event_limit(from + limit);
             if run_script(&mut ahead, line).is_err() {
+                is_complete = false;
                 continue;
             }
             let now = ahead.world().now();
@@ -274,6 +287,7 @@ impl Play<'_> {
             }
             self.timeline.wait(now);
         }
+        is_complete
     }
 
     /// Returns the run a while after the lines of a script.

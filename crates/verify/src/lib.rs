@@ -12,6 +12,7 @@ mod assumptions;
 mod conditions;
 mod consequences;
 mod dares;
+mod deliveries;
 pub mod designs;
 mod duds;
 mod execution;
@@ -85,6 +86,10 @@ pub enum LessonCheck {
     ConditionsAreNamed,
     /// No dare is earned by an earlier one's solution, background traffic or luck, and each can be won late and in order.
     DaresAreIndependent,
+    /// Each dare can be won with three seconds of screen time between moves, and without Pause.
+    DaresAreUnhurried,
+    /// A message that the learner delivers in a task either has an effect, or its receiver can say why it has none.
+    IgnoredMessagesSayWhy,
     /// A lesson ends with a playground, at least half of the steps are played on the stage, at most two are answered from a
     /// list, and machines keep their color unless a step says otherwise.
     StepsAreInteractive,
@@ -138,6 +143,8 @@ impl LessonCheck {
         LessonCheck::TasksNeedThought,
         LessonCheck::ConditionsAreNamed,
         LessonCheck::DaresAreIndependent,
+        LessonCheck::DaresAreUnhurried,
+        LessonCheck::IgnoredMessagesSayWhy,
         LessonCheck::StepsAreInteractive,
         LessonCheck::AnyPlayWorks,
         LessonCheck::VerdictsMatchFrames,
@@ -185,6 +192,8 @@ impl LessonCheck {
             LessonCheck::TasksNeedThought => "tasks can't be won without thought",
             LessonCheck::ConditionsAreNamed => "goals name their conditions",
             LessonCheck::DaresAreIndependent => "each dare takes its own idea, at any time",
+            LessonCheck::DaresAreUnhurried => "no dare needs quick hands",
+            LessonCheck::IgnoredMessagesSayWhy => "an ignored message says why",
             LessonCheck::StepsAreInteractive => "steps are played on one scene",
             LessonCheck::AnyPlayWorks => "random play gets responses, verdicts and legible frames",
             LessonCheck::VerdictsMatchFrames => "verdicts and handles agree with the frame on screen",
@@ -351,6 +360,8 @@ enum Task {
     RandomPlay(usize),
     ImpatientPlay(usize),
     Dares(usize),
+    Pace(usize),
+    Deliveries(usize),
     Places,
     Text,
 }
@@ -367,11 +378,13 @@ impl Task {
             LessonCheck::FirstMovesAreFair => matches!(self, Task::FirstMoves(_)),
             LessonCheck::TextFits => matches!(self, Task::Step(_) | Task::Quiz(_)),
             LessonCheck::DaresAreIndependent => matches!(self, Task::Dares(_)),
+            LessonCheck::DaresAreUnhurried => matches!(self, Task::Pace(_)),
+            LessonCheck::IgnoredMessagesSayWhy => matches!(self, Task::Deliveries(_)),
             LessonCheck::AnswersMatchPictures => matches!(self, Task::Verdicts(_)),
             LessonCheck::MachinesKeepPlaces => matches!(self, Task::Places),
             LessonCheck::FixesHold => matches!(self, Task::Searches(_)),
             LessonCheck::GoalsCanBeReached | LessonCheck::RunsAreWatchable => {
-                !matches!(self, Task::RandomPlay(_) | Task::Dares(_) | Task::Designs(_))
+                !matches!(self, Task::RandomPlay(_) | Task::Dares(_) | Task::Pace(_) | Task::Designs(_))
             }
             _ => matches!(self, Task::Run(_) | Task::Step(_) | Task::Quiz(_) | Task::Text),
         }
@@ -407,6 +420,8 @@ impl Checker {
                 Task::RandomPlay(it),
                 Task::ImpatientPlay(it),
                 Task::Dares(it),
+                Task::Pace(it),
+                Task::Deliveries(it),
                 Task::Verdicts(it),
             ]
         }));
@@ -497,7 +512,9 @@ impl Checker {
             | Task::FirstMoves(step)
             | Task::RandomPlay(step)
             | Task::ImpatientPlay(step)
-            | Task::Dares(step) => step == index,
+            | Task::Dares(step)
+            | Task::Pace(step)
+            | Task::Deliveries(step) => step == index,
             Task::Quiz(_) | Task::Places | Task::Text => false,
         });
         self
@@ -516,9 +533,11 @@ impl Checker {
             Task::Step(step) | Task::StoredAttacks(step) | Task::Verdicts(step) => ("checking step", step),
             Task::Searches(step) | Task::FirstMoves(step) => ("searching every position of step", step),
             Task::Designs(step) => ("searching for attacks on the designs of step", step),
-            Task::RandomPlay(step) | Task::ImpatientPlay(step) | Task::Dares(step) => {
-                ("making random moves in step", step)
-            }
+            Task::RandomPlay(step)
+            | Task::ImpatientPlay(step)
+            | Task::Dares(step)
+            | Task::Pace(step)
+            | Task::Deliveries(step) => ("making random moves in step", step),
             Task::Places | Task::Text => return Some("checking the whole lesson".to_owned()),
         };
         Some(format!("{work} {}", index + 1))
@@ -558,6 +577,8 @@ impl Checker {
             Some(Task::ImpatientPlay(step)) => {
                 interaction::check_impatient_play(lesson, step, *play_percent, report)
             }
+            Some(Task::Pace(step)) => dares::check_pace(lesson, step, report),
+            Some(Task::Deliveries(step)) => deliveries::check(lesson, step, *play_percent, report),
             Some(Task::Places) => places::check_places(lesson, report),
             Some(Task::Text) => {
                 language::check_language(lesson, rehearsals, report);

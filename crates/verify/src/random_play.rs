@@ -8,6 +8,7 @@ use faultline_model::{Purpose, Rng};
 use faultline_player::rehearsal::{Driver, Still};
 use faultline_player::{AttemptInput, Command, Feedback, Input, PlaygroundInput, Touch};
 use faultline_scene::{Gesture, Target};
+use faultline_sim::Action;
 
 /// The most screen time that passes in a playground between two inputs.
 const MAX_PAUSE_MS: u64 = 1_500;
@@ -74,7 +75,9 @@ fn random_input(driver: &Driver, rng: &mut Rng) -> Input {
 fn try_input(driver: &mut Driver, input: Input, pause_ms: f64) -> Result<(), String> {
     let commands = driver.player.update(input, &driver.timeline, driver.transport());
     let is_refused = commands.iter().any(|command| matches!(command, Command::Show(Feedback::Remark(..))));
-    if commands.is_empty() || is_refused && commands.len() > 1 {
+    // A message that is ignored gets a note too.
+    let is_delivery = matches!(commands.first(), Some(Command::Act(Action::Deliver(_))));
+    if commands.is_empty() || is_refused && commands.len() > 1 && !is_delivery {
         return Err("expected either an effect or a note".to_owned());
     }
     driver.execute(commands).map_err(|error| error.to_string())?;

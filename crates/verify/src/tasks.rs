@@ -135,6 +135,7 @@ impl Task<'_> {
             (Some(expected), Some(actual)) if actual != expected => {
                 Err(format!("triggers the feedback of try {} instead", actual + 1))
             }
+            (Some(_), _) if !result.remaining.is_empty() => Ok("goes on until its result shows".to_owned()),
             _ => Ok("does not reach the goal".to_owned()),
         }
     }

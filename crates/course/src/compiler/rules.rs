@@ -87,8 +87,18 @@ impl BlockContext<'_> {
     }
 
     pub fn playground(&self, form: PlaygroundForm) -> Playground {
-        let PlaygroundForm { faults, requests, timers, targets, clocks, steady, dots, waits, controls } =
-            form;
+        let PlaygroundForm {
+            faults,
+            requests,
+            timers,
+            targets,
+            clocks,
+            steady,
+            slow_motion,
+            dots,
+            waits,
+            controls,
+        } = form;
         if controls.len() > MAX_CONTROLS {
             self.report(
                 self.span_of_key("controls"),
@@ -103,6 +113,7 @@ impl BlockContext<'_> {
             waits,
             rules,
             steady,
+            slow_motion,
             dots,
             controls: controls.into_iter().map(|control| self.control(control)).collect(),
         }

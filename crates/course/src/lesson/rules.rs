@@ -128,6 +128,8 @@ pub struct Playground {
     pub controls: Vec<Control>,
     /// Whether quiet time is played at the same speed instead of being skipped.
     pub steady: bool,
+    /// How many times slower the run plays just after a move, while a dare is open. 0 is the same as 1.
+    pub slow_motion: u8,
     /// Whether messages are drawn as dots.
     pub dots: bool,
     /// Whether the run waits for the learner's first move.

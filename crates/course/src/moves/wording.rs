@@ -45,6 +45,23 @@ impl Rules {
             .collect()
     }
 
+    /// Like [`Rules::remaining`], for the requests that can be repeated a limited number of times. Those with the same
+    /// label share an entry, as in “Read × 2 + 1”.
+    pub fn remaining_requests(&self, spent: &Spent) -> Vec<(String, bool)> {
+        let mut entries: Vec<(String, bool)> = vec![];
+        for (request, &uses) in self.requests.iter().zip(&spent.requests) {
+            if !request.fault.is_empty() || !(2..Rules::UNLIMITED).contains(&request.times) {
+                continue;
+            }
+            let (heading, left) = (format!("{} × ", request.label), request.times.saturating_sub(uses));
+            match entries.iter_mut().find(|(text, _)| text.starts_with(&heading)) {
+                Some(entry) => *entry = (format!("{} + {left}", entry.0), entry.1 && left == 0),
+                None => entries.push((format!("{heading}{left}"), left == 0)),
+            }
+        }
+        entries
+    }
+
     /// Says why `gesture` isn't among the legal moves.
     pub fn refusal(&self, gesture: Gesture, spent: &Spent) -> String {
         let Some(fault) = FaultMove::of(gesture) else {

@@ -8,13 +8,14 @@ use faultline_course::runs::run_script;
 use faultline_course::{Control, Playground, Settings};
 use faultline_i18n::tr;
 use faultline_model::NodeId;
-use faultline_scene::{Gesture, Handle, Staging};
+use faultline_scene::{Gesture, Handle, Staging, Target};
 use faultline_sim::script::{self, Script};
 use faultline_sim::{Act, AnyWorld, Scenario, Timeline};
 
 pub use self::dares::Dares;
 use super::Machine;
 use crate::context::Context;
+use crate::futile;
 use crate::gestures::{Offer, message_of};
 use crate::moves::move_keys;
 use crate::playback::{Animation, jump_to};
@@ -235,6 +236,9 @@ impl Machine for PlaygroundState {
             false => rules.actions(world, chosen),
         };
         cx.commands.extend(actions.into_iter().map(Command::Act));
+        if let Some((node, text)) = futile::remark(chosen.gesture, cx, timeline) {
+            cx.show(Feedback::Remark(Some(Target::Node(node)), text));
+        }
         cx.commands
             .extend((self.is_restored && message_of(chosen.gesture).is_none()).then_some(Command::Play));
         if chosen.gesture == Gesture::Partition && world.stage_view().links.iter().any(|link| link.cut) {
@@ -260,6 +264,10 @@ impl Machine for PlaygroundState {
             // A move starts the run, or takes over from a presented solution. It never ends the learner's own pause.
             cx.commands.extend((was_waiting || run.end.is_some()).then_some(Command::Play));
             run.play_on();
+            // A sandbox is for free play until the learner picks a dare.
+            if cx.runner.open_goal().is_some() && (!cx.lesson.casting.has_tools || self.dares.is_chosen()) {
+                run.animation.playhead.slow_down(self.playground.slow_motion);
+            }
             self.dares.on_move(cx);
         }
         let is_running = cx.transport.is_playing() && cx.run.as_ref().is_some_and(|run| run.end.is_none());

@@ -7,17 +7,20 @@
 //! ```
 //!
 //! A move is executed at once and then played back. Its goals are earned at once too, so that leaving early loses nothing,
-//! but its verdict waits for the last frame.
+//! but its verdict waits for the last frame. The verdict on a mistake also waits for the messages that would show its
+//! result, and it never takes the learner's remaining moves away.
 
 use faultline_course::moves::{OpenMove, Spent};
 use faultline_course::{Inline, Rules, Settings, plain_text};
 use faultline_i18n::tr;
+use faultline_model::NodeId;
 use faultline_scene::{Gesture, Handle, Target};
 use faultline_sim::{EventKind, Timeline};
 
 use super::dead_end::{DeadEnd, describe_dead_end, missing_condition};
 use super::{Hints, Machine};
 use crate::context::Context;
+use crate::futile::{self, futility};
 use crate::gestures::Offer;
 use crate::moves::{Move, add_labels, available, play_opening, winning_frame};
 use crate::prepare::prepare_setup;
@@ -42,8 +45,8 @@ enum Turn {
     },
     /// The frame that shows the win stays. The learner may play on with these moves.
     Won(Vec<Move>),
-    /// The attempt has ended with this feedback.
-    Lost(Vec<Inline>),
+    /// The attempt has failed with this feedback. The learner may still try these moves.
+    Lost(Vec<Inline>, Vec<Move>),
 }
 
 /// A win, known from the moment that its move is made.
@@ -79,6 +82,10 @@ pub struct TaskState {
     earned: Vec<(String, GoalCost)>,
     /// The same for a puzzle's stars.
     earned_stars: u8,
+    /// The mistakes that have had no verdict yet, each as the index of its goal and its own.
+    mistakes: Vec<(usize, usize)>,
+    /// What a receiver will say about the message that it ignores in the move that is playing.
+    ignored: Option<(NodeId, String)>,
     hints: Hints,
     /// The dead end that the learner has been told about.
     dead_end: Option<DeadEnd>,
@@ -90,7 +97,7 @@ impl TaskState {
     pub fn moves(&self) -> &[Move] {
         match &self.turn {
             Turn::Deciding(moves) | Turn::Playing { before: moves, .. } => moves,
-            Turn::Won(_) | Turn::Lost(_) => &[],
+            Turn::Won(_) | Turn::Lost(..) => &[],
         }
     }
 
@@ -125,15 +132,18 @@ impl TaskState {
     /// Returns the legal moves. While one plays out, those are the moves that will follow it.
     pub fn next_moves(&self) -> &[Move] {
         match &self.turn {
-            Turn::Deciding(moves) | Turn::Playing { after: moves, .. } | Turn::Won(moves) => moves,
-            Turn::Lost(_) => &[],
+            Turn::Deciding(moves)
+            | Turn::Playing { after: moves, .. }
+            | Turn::Won(moves)
+            | Turn::Lost(_, moves) => moves,
         }
     }
 
     /// Returns the moves that the stage offers.
     pub fn offer(&self) -> Offer<'_> {
         // After a win, buttons would compete with the main one. An envelope that waits can always be tapped.
-        let is_offered = |it: &OpenMove| !self.is_over() || matches!(it.gesture, Gesture::Deliver(_));
+        let is_offered =
+            |it: &OpenMove| !matches!(self.turn, Turn::Won(_)) || matches!(it.gesture, Gesture::Deliver(_));
         let moves = self.next_moves().iter().map(|it| it.open).filter(is_offered).collect();
         let spent = self.last_move().map_or_else(Spent::default, |made| made.spent);
         Offer { rules: Some(&self.rules), moves, spent, ..Offer::default() }
@@ -168,7 +178,7 @@ impl TaskState {
 
     /// Returns `true` once a win or a loss has had its verdict, unless the learner plays on.
     pub fn is_over(&self) -> bool {
-        matches!(self.turn, Turn::Won(_) | Turn::Lost(_))
+        matches!(self.turn, Turn::Won(_) | Turn::Lost(..))
     }
 
     /// Returns `true` once a win has had its verdict.
@@ -193,7 +203,7 @@ impl TaskState {
 
     /// Returns the feedback on a failed attempt.
     pub fn feedback(&self) -> Option<&[Inline]> {
-        if let Turn::Lost(feedback) = &self.turn { Some(feedback) } else { None }
+        if let Turn::Lost(feedback, _) = &self.turn { Some(feedback) } else { None }
     }
 
     /// Returns the reason why the goal is out of reach, once it's time to say so. The learner can still make moves.
@@ -257,6 +267,8 @@ impl TaskState {
             win: None,
             earned: vec![],
             earned_stars: 0,
+            mistakes: vec![],
+            ignored: None,
             hints: Hints::default(),
             dead_end: None,
         }
@@ -266,7 +278,7 @@ impl TaskState {
     pub(super) fn begin(&mut self, cx: &mut Context) -> Result {
         let mut run = prepare_setup(&cx.lesson, cx.step_index(), &cx.overrides)?;
         self.opening = play_opening(&cx.lesson, cx.step_index(), &mut run.timeline)?;
-        (self.made, self.queued, self.win, self.dead_end) = Default::default();
+        (self.made, self.queued, self.win, self.dead_end, self.mistakes) = Default::default();
         self.is_unmodified = cx.overrides == Settings::default();
         if cx.runner.puzzle().is_some() {
             self.earned.clear();
@@ -282,17 +294,20 @@ impl TaskState {
     fn await_move(&mut self, cx: &mut Context, timeline: &Timeline) {
         if let Some(run) = &mut cx.run {
             run.wait_at(timeline.cursor());
+            self.mistakes.retain(|&mistake| run.watcher.shows_mistake(mistake));
         }
         let mut moves = available(timeline, &self.rules, self.last_move());
         add_labels(&mut moves, &self.rules, &bare_scene(&cx.lesson, cx.step_index(), timeline));
-        self.turn = Turn::Deciding(moves);
+        (self.turn, self.ignored) = (Turn::Deciding(moves), None);
         self.win.take_if(|win| !win.is_announced || timeline.cursor() < win.length);
         self.dead_end.take_if(|dead_end| self.made.len() <= dead_end.fatal_move);
         self.hints.move_to(self.position());
     }
 
     fn play_on(&mut self) {
-        if let Turn::Won(moves) = &self.turn {
+        if let Turn::Won(moves) | Turn::Lost(_, moves) = &self.turn
+            && !moves.is_empty()
+        {
             self.turn = Turn::Deciding(moves.clone());
         }
     }
@@ -301,6 +316,9 @@ impl TaskState {
     fn make_queued_move(&mut self, cx: &mut Context, timeline: &Timeline) -> Result {
         let is_due = self.is_over() || is_at_decision(cx, timeline);
         let Some(queued) = self.queued.take_if(|_| is_due) else { return Ok(()) };
+        if self.feedback().is_some() {
+            self.play_on();
+        }
         let Some(chosen) = self.moves().iter().find(|it| it.open == queued).cloned() else {
             // After a win, the tap has only skipped the animation.
             if !self.is_won() {
@@ -310,12 +328,12 @@ impl TaskState {
         };
         let mut next = chosen.apply(timeline, &self.rules)?;
         let start = timeline.cursor();
-        let WatchReport { goals, mistakes, .. } = self.look_ahead(cx, &mut next, start);
-        let loses = goals.is_empty() && !mistakes.is_empty();
-        let after = if loses { vec![] } else { available(&next, &self.rules, Some(&chosen)) };
+        let goals = self.look_ahead(cx, &mut next, start).goals;
+        let after = available(&next, &self.rules, Some(&chosen));
         let handles = self.rules.handles(next.world(), &after.iter().map(|it| it.open).collect::<Vec<_>>());
         self.turn = Turn::Playing { before: self.moves().to_vec(), after, handles };
         cx.show(Feedback::Announcement(chosen.label.clone()));
+        self.ignored = futile::remark(chosen.open.gesture, cx, timeline);
         self.made.push((chosen, start));
         self.hints.move_to(self.position());
         self.earn_goals(goals, cx, &mut next);
@@ -377,6 +395,9 @@ impl TaskState {
         if self.is_over() {
             return;
         }
+        if let Some((node, text)) = self.ignored.take().filter(|_| goals.is_empty()) {
+            cx.show(Feedback::Remark(Some(Target::Node(node)), text));
+        }
         if self.is_won() {
             return self.await_move(cx, timeline);
         }
@@ -385,15 +406,22 @@ impl TaskState {
             if cx.runner.phase() == Phase::Done {
                 return self.announce_win(cx, timeline);
             }
-        } else if let Some(&(goal, mistake)) = mistakes.first() {
-            return self.lose(cx.step().goals[goal].mistakes[mistake].feedback.clone(), cx);
         }
         self.await_move(cx, timeline);
-        if self.moves().is_empty() {
+        self.mistakes.extend(mistakes.first().filter(|_| goals.is_empty()));
+        if let Some(&(goal, mistake)) = self.mistakes.last().filter(|_| !self.awaits_result(timeline)) {
+            self.lose(cx.step().goals[goal].mistakes[mistake].feedback.clone(), cx);
+        } else if self.moves().is_empty() {
             let text = describe_dead_end(false, missing_condition(cx, timeline), self.fatal_move());
             self.lose(vec![Inline::Text(text)], cx);
         }
         self.reveal_dead_end(cx, timeline);
+    }
+
+    /// Returns `true` if a message waits whose delivery would change something.
+    fn awaits_result(&self, timeline: &Timeline) -> bool {
+        let mut gestures = self.moves().iter().map(|it| it.open.gesture);
+        gestures.any(|it| matches!(it, Gesture::Deliver(_)) && futility(it, timeline.world()).is_none())
     }
 
     fn announce_win(&mut self, cx: &mut Context, timeline: &Timeline) {
@@ -416,7 +444,10 @@ impl TaskState {
     /// Tells the learner about a dead end if it's time, or brings its explanation up to date.
     fn reveal_dead_end(&mut self, cx: &mut Context, timeline: &Timeline) {
         let (Turn::Deciding(moves), Some(fatal)) = (&self.turn, self.fatal_move()) else { return };
-        let explanation = describe_dead_end(true, missing_condition(cx, timeline), Some(fatal));
+        let explanation = match self.mistakes.last() {
+            Some(&(goal, mistake)) => plain_text(&cx.step().goals[goal].mistakes[mistake].feedback),
+            None => describe_dead_end(true, missing_condition(cx, timeline), Some(fatal)),
+        };
         let dead_end = DeadEnd { fatal_move: fatal.0, explanation };
         if self.dead_end.is_none() {
             if !self.hints.was_asked() && !dead_end.is_due(self.made.len(), moves) {
@@ -432,7 +463,8 @@ impl TaskState {
             cx.runner.record_failure();
         }
         cx.show(Feedback::Verdict(plain_text(&feedback)));
-        self.turn = Turn::Lost(feedback);
+        self.mistakes.clear();
+        self.turn = Turn::Lost(feedback, self.moves().to_vec());
     }
 }
 

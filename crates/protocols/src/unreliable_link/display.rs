@@ -7,7 +7,7 @@ use super::stream::OutstandingMap;
 use super::verdict::{abandoned, repeated};
 use super::{
     ACCEPT_DUPLICATE, ACK_THE_ACK, DETECT_GAP, DUPLICATE, Decision, FINAL_ACK, GIVE_UP, General, Knobs,
-    Label, Msg, RECEIVE, RESEND_ACK, Receiver, Sender, Timer, UnreliableLink, WAIT,
+    Label, Msg, RECEIVE, RESEND_ACK, Receiver, Sender, TOO_LATE, Timer, UnreliableLink, WAIT,
 };
 
 /// The most messages in a row of cards.
@@ -94,6 +94,9 @@ impl ProtocolDisplay for UnreliableLink {
         };
         let is_reordered =
             receiver.received.last().and_then(|it| it.number).is_some_and(|it| it < receiver.highest);
+        let given_up = &global.display(endpoints(global.cast)[0]).given_up;
+        let has_arrived =
+            |label: &Label| label.number.is_some() && latest(&receiver.received).contains(label);
         let acknowledged = sender.sent.iter().filter(|label| sender.has_ack(label, global.params));
         vec![
             Observable::new("sender.sent", sender.sent.len()),
@@ -102,6 +105,7 @@ impl ProtocolDisplay for UnreliableLink {
             Observable::new(
                 "sender.abandoned",
                 match abandoned(global) {
+                    _ if given_up.iter().any(has_arrived) => "delivered",
                     None => "none",
                     Some((_, true)) => "delivered",
                     Some((_, false)) => "lost",
@@ -136,6 +140,9 @@ fn reason(node: &UnreliableLink, _: &DisplayState, step: &Transition<'_, Unrelia
         (UnreliableLink::General(general), _) if step.rule == Some(WAIT) => {
             let number = general.last_sent.map_or(1, |depth| depth + 2);
             Some(Reason::refusal(tr!("No #{number}, so I won’t go")))
+        }
+        (UnreliableLink::General(_), _) if step.rule == Some(TOO_LATE) => {
+            Some(Reason::refusal(tr!("Too late: I’ve given up")))
         }
         _ => None,
     }

@@ -94,3 +94,16 @@ fn conditions_must_be_named_briefly() {
         assert!(found.contains(expected), "{found}");
     }
 }
+
+#[test]
+fn a_race_needs_slow_motion() {
+    let race = "{ all: [{ fault: restart }, { observe: { name: leader.term, is: 2 } }, { field: { node: S1, path: role, is: leader } }] }";
+    let text = playground(&[(race, "crash S1\nrestart S1\nfire S1\nrun 100ms")]);
+    let found = failures(&text, LessonCheck::DaresAreUnhurried);
+    assert!(
+        found.contains("fails with three seconds between moves; give the playground `slow-motion:"),
+        "{found}"
+    );
+    let slowed = text.replace("```playground\n", "```playground\nslow-motion: 8\n");
+    assert_eq!(failures(&slowed, LessonCheck::DaresAreUnhurried), "");
+}

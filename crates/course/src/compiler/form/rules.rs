@@ -83,6 +83,8 @@ pub(in crate::compiler) struct PlaygroundForm {
     pub clocks: Vec<String>,
     /// Whether quiet time is played at the same speed instead of being skipped, because the time between moves matters.
     pub steady: bool,
+    /// How many times slower the run plays for a few seconds after each move, so that no dare needs quick hands.
+    pub slow_motion: u8,
     /// Whether messages are drawn as dots.
     pub dots: bool,
     /// Whether the run waits for the learner's first move, because a chance in it comes only once.

@@ -32,6 +32,10 @@ impl Dares {
         self.current
     }
 
+    pub(super) fn is_chosen(&self) -> bool {
+        self.is_chosen
+    }
+
     /// Returns `true` if the run was started for the current dare.
     pub fn is_run_fresh(&self) -> bool {
         self.fresh == Some(self.current)

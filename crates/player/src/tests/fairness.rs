@@ -1,0 +1,94 @@
+//! Plays the course's own steps, to show that each move gets its answer.
+
+use faultline_course::moves::Spent;
+use faultline_model::NodeId;
+use faultline_scene::{Gesture, Target, Travel};
+
+use super::hands::handle;
+use super::remote::find;
+use crate::rehearsal::Driver;
+use crate::{AttemptInput, Touch};
+
+/// Makes moves in the task of a step, which is counted from 1.
+fn attempt(slug: &str, step: usize, moves: &str) -> Driver {
+    Driver::attempting(find(slug), step - 1, &moves.replace("; ", "\n")).unwrap()
+}
+
+fn make(driver: &mut Driver, key: &str) {
+    driver.send(AttemptInput::Move(key.to_owned())).unwrap();
+    driver.play_out().unwrap();
+}
+
+#[test]
+fn a_mistake_waits_for_the_messages_that_show_its_result() {
+    let mut driver = attempt("last-writer-wins", 5, "pink; blue");
+    assert_eq!((driver.player.feedback(), driver.conclusions.len()), (None, 0));
+    make(&mut driver, "deliver Oslo->Rome Replicate");
+    make(&mut driver, "deliver Rome->Oslo Replicate");
+    assert!(driver.player.feedback().is_some());
+}
+
+#[test]
+fn the_move_that_feedback_suggests_is_accepted() {
+    let mut driver = attempt("caching", 2, "ask; ask; ask");
+    assert!(driver.player.feedback().is_some());
+    let offer = driver.player.task().unwrap().offer();
+    assert_eq!(offer.rules.unwrap().remaining_requests(&offer.spent), [("Refresh × 3".to_owned(), false)]);
+    for key in ["score", "deliver Database->Cache Delete", "ask", "deliver App->Cache Set"] {
+        make(&mut driver, key);
+    }
+    assert!(driver.player.task().unwrap().is_won());
+}
+
+#[test]
+fn a_late_message_is_answered() {
+    let driver = attempt("message-loss", 7, "deliver Ana->Bo Attack; timeout Ana; deliver Bo->Ana Ack");
+    assert!(driver.scene().reasons.iter().any(|(_, reason)| reason.text.starts_with("Too late")));
+}
+
+#[test]
+fn a_cut_takes_the_message_that_waits_on_the_link() {
+    let mut driver = attempt("cap-theorem", 1, "");
+    let write = driver.moves()[0].key.clone();
+    make(&mut driver, &write);
+    let is_cut = |it: Gesture| matches!(it, Gesture::Cut(..) | Gesture::Partition);
+    let cut = driver.moves().iter().find(|it| is_cut(it.open.gesture)).unwrap().key.clone();
+    make(&mut driver, &cut);
+    let travels: Vec<Travel> = driver.scene().messages.iter().map(|it| it.travel).collect();
+    assert!(matches!(travels[..], [Travel::Lost(..)]), "{travels:?}");
+}
+
+#[test]
+fn only_its_button_crashes_a_machine() {
+    let lesson = find("paxos");
+    let mut driver = Driver::new(&lesson, lesson.steps.len() - 1).unwrap();
+    let moves =
+        lesson.steps.last().unwrap().rules().unwrap().legal_moves(driver.timeline.world(), &Spent::default());
+    let node: NodeId = moves
+        .iter()
+        .find_map(|it| matches!(it.gesture, Gesture::Crash(_)).then(|| it.gesture.node())?)
+        .unwrap();
+    driver.send(Touch::Tap(Target::Node(node))).unwrap();
+    assert!(!driver.player.has_acted(&driver.timeline));
+    driver.send(handle(Gesture::Crash(node))).unwrap();
+    assert!(driver.player.has_acted(&driver.timeline));
+}
+
+#[test]
+fn slow_motion_follows_a_move_and_changes_only_the_screen_time() {
+    let digest_and_frames = |factor: u8| {
+        let mut lesson = faultline_course::Lesson::clone(find("raft-elections"));
+        let step = lesson.steps.len() - 1;
+        lesson.steps[step].playground.as_mut().unwrap().slow_motion = factor;
+        let mut driver = Driver::new(&lesson.into(), step).unwrap();
+        driver.send(handle(Gesture::Crash(NodeId(1)))).unwrap();
+        let (end, mut frames) = (driver.timeline.cursor() + 20, 0);
+        while driver.timeline.cursor() < end {
+            driver.tick(50.0).unwrap();
+            frames += 1;
+        }
+        (driver.timeline.copy_until(end).digest(), frames)
+    };
+    let (normal, slow) = (digest_and_frames(0), digest_and_frames(4));
+    assert!(normal.0 == slow.0 && normal.1 < slow.1, "{normal:?} {slow:?}");
+}
