@@ -10,7 +10,7 @@ test('tapping sends requests until they queue, and the chart shows their latency
   await player.handle('1 photo').click();
   await expect(chart).toContainText(/Average \d+(\.\d+)? s/);
   await expect(async () => {
-    for (let i = 0; i < 2; i++) await player.handle('3 photos').click();
+    for (let i = 0; i < 2; i++) await player.handle('4 photos').click();
     await expect(page.locator('.queue .envelope').first()).toBeAttached({ timeout: 500 });
     expect((await player.status()).phase).toBe('told');
   }).toPass();

@@ -158,7 +158,12 @@ fn task_remark(player: &Player) -> Option<String> {
     if task.is_past_win() {
         return Some(tr!("You’re playing on. The text is about your win.").to_owned());
     }
-    let remark = task.hints().warning(runner).map(str::to_owned).or_else(|| task.win_summary(runner));
+    let remark = task
+        .hints()
+        .warning(runner)
+        .or(task.comment())
+        .map(str::to_owned)
+        .or_else(|| task.win_summary(runner));
     remark.or_else(|| Some(tr!("Try this: {step}", step = task.hinted_move()?.label)))
 }
 

@@ -84,6 +84,8 @@ pub struct TaskState {
     earned_stars: u8,
     /// The mistakes that have had no verdict yet, each as the index of its goal and its own.
     mistakes: Vec<(usize, usize)>,
+    /// The comment on a mistake that the last move has shown, while other messages still wait.
+    comment: Option<String>,
     /// What a receiver will say about the message that it ignores in the move that is playing.
     ignored: Option<(NodeId, String)>,
     hints: Hints,
@@ -206,6 +208,11 @@ impl TaskState {
         if let Turn::Lost(feedback, _) = &self.turn { Some(feedback) } else { None }
     }
 
+    /// Returns the author's comment on the last move, if it was a mistake but the attempt goes on.
+    pub fn comment(&self) -> Option<&str> {
+        self.comment.as_deref().filter(|_| !self.is_playing() && !self.hints.was_asked())
+    }
+
     /// Returns the reason why the goal is out of reach, once it's time to say so. The learner can still make moves.
     pub fn dead_end(&self) -> Option<&str> {
         Some(&self.dead_end.as_ref().filter(|_| !self.is_over())?.explanation)
@@ -268,6 +275,7 @@ impl TaskState {
             earned: vec![],
             earned_stars: 0,
             mistakes: vec![],
+            comment: None,
             ignored: None,
             hints: Hints::default(),
             dead_end: None,
@@ -298,7 +306,7 @@ impl TaskState {
         }
         let mut moves = available(timeline, &self.rules, self.last_move());
         add_labels(&mut moves, &self.rules, &bare_scene(&cx.lesson, cx.step_index(), timeline));
-        (self.turn, self.ignored) = (Turn::Deciding(moves), None);
+        (self.turn, self.comment, self.ignored) = (Turn::Deciding(moves), None, None);
         self.win.take_if(|win| !win.is_announced || timeline.cursor() < win.length);
         self.dead_end.take_if(|dead_end| self.made.len() <= dead_end.fatal_move);
         self.hints.move_to(self.position());
@@ -414,6 +422,13 @@ impl TaskState {
         } else if self.moves().is_empty() {
             let text = describe_dead_end(false, missing_condition(cx, timeline), self.fatal_move());
             self.lose(vec![Inline::Text(text)], cx);
+        } else if self.last_move().is_some_and(|it| matches!(it.open.gesture, Gesture::Deliver(_)))
+            && let Some((goal, mistake)) = self.mistakes.pop_if(|last| mistakes.contains(last))
+        {
+            // What a delivery does is on screen already, unlike the result of a request or a fault.
+            let text = plain_text(&cx.step().goals[goal].mistakes[mistake].feedback);
+            cx.show(Feedback::Announcement(text.clone()));
+            self.comment = Some(text);
         }
         self.reveal_dead_end(cx, timeline);
     }
@@ -450,7 +465,8 @@ impl TaskState {
         };
         let dead_end = DeadEnd { fatal_move: fatal.0, explanation };
         if self.dead_end.is_none() {
-            if !self.hints.was_asked() && !dead_end.is_due(self.made.len(), moves) {
+            let is_due = self.comment.is_none() && dead_end.is_due(self.made.len(), moves);
+            if !self.hints.was_asked() && !is_due {
                 return;
             }
             cx.show(Feedback::Verdict(dead_end.explanation.clone()));

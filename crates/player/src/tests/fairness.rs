@@ -29,6 +29,14 @@ fn a_mistake_waits_for_the_messages_that_show_its_result() {
 }
 
 #[test]
+fn a_mistaken_delivery_gets_a_comment_and_the_attempt_goes_on() {
+    let script = &find("quorums").steps[0].goals[0].mistakes[0].script;
+    let driver = attempt("quorums", 1, script);
+    let task = driver.player.task().unwrap();
+    assert!(task.comment().is_some() && !task.is_over());
+}
+
+#[test]
 fn the_move_that_feedback_suggests_is_accepted() {
     let mut driver = attempt("caching", 2, "ask; ask; ask");
     assert!(driver.player.feedback().is_some());

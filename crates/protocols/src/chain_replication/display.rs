@@ -3,7 +3,7 @@
 use faultline_model::prelude::*;
 use faultline_model::{LogMarker, LogRow};
 
-use super::{Client, Knobs, Master, Msg, Node, Op, Server, Update};
+use super::{Client, IGNORE, Knobs, Master, Msg, Node, Op, Server, Update};
 use crate::register::last_result_cell;
 use crate::{recent_history, write_logs};
 
@@ -55,6 +55,9 @@ impl ProtocolDisplay for Node {
 }
 
 fn reason(_: &Node, _: &(), step: &Transition<'_, Node>) -> Option<Reason> {
+    if let (Some(IGNORE), Trigger::Message(_, Msg::Update(..))) = (step.rule, step.trigger) {
+        return Some(Reason::refusal(tr!("This isn’t the next one, so I ignore it")));
+    }
     let (mut version, mut peer) = (0, "");
     for (to, msg) in step.sent() {
         match msg {

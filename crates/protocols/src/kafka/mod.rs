@@ -67,7 +67,7 @@ rules! {
     ADVANCE = "advance", "moves on to the next record", "Kafka §3.1";
     STORE = "store", "stores the output", "Kafka design, Message Delivery Semantics";
     REPORT_OFFSET = "report-offset", "replies with the offset that it has stored", "Kafka design, Message Delivery Semantics";
-    IGNORE = "ignore", "ignores the event because it is stale or meant for another role", "Kafka design, Replication";
+    IGNORE = "ignore", "ignores this because it isn't waiting for it", "Kafka design, Replication";
     ACKNOWLEDGE = "acknowledge", "acknowledges the records to the producer", "Kafka design, Availability and Durability Guarantees";
 }
 

@@ -8,8 +8,8 @@ use super::figure;
 use super::properties::{check_no_orphaned_lock, live_clients, newest_tree, servers};
 use super::zab::State;
 use super::{
-    ACQUIRE, Call, Client, EXPIRE, Knobs, LOCAL_READ, Lock, Msg, NOTIFIED, Op, Outcome, Path, QUEUE, Server,
-    Timer, Tree, WATCH_QUEUE, Znode, ZooKeeper,
+    ACQUIRE, Call, Client, EXPIRE, IGNORE, Knobs, LOCAL_READ, Lock, Msg, NOTIFIED, Op, Outcome, Path, QUEUE,
+    Server, Timer, Tree, WATCH_QUEUE, Znode, ZooKeeper,
 };
 
 #[derive(Clone, Debug, Default)]
@@ -196,6 +196,9 @@ fn server_reason(step: &Transition<'_, ZooKeeper>) -> Option<Reason> {
                 Reason::new(tr!("{client} went silent, so that session is over"))
                     .brief(tr!("{client} went silent")),
             )
+        }
+        (IGNORE, Trigger::Message(_, Msg::Proposal(_)), _) => {
+            Some(Reason::refusal(tr!("This isn’t the next one, so I ignore it")))
         }
         (LOCAL_READ, _, Some((_, Msg::Response(_, Outcome::Data(Some(value), _), _))))
             if !value.is_empty() =>

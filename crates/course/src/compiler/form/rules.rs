@@ -84,6 +84,7 @@ pub(in crate::compiler) struct PlaygroundForm {
     /// Whether quiet time is played at the same speed instead of being skipped, because the time between moves matters.
     pub steady: bool,
     /// How many times slower the run plays for a few seconds after each move, so that no dare needs quick hands.
+    #[serde(rename = "slow-motion")]
     pub slow_motion: u8,
     /// Whether messages are drawn as dots.
     pub dots: bool,
