@@ -39,7 +39,7 @@ use self::picture::Picture;
 pub use self::tools::{ClockUse, ToolButton, ToolStrip, Toolbar, Tools};
 use crate::session::{Target, use_stage_effects, use_stage_setup};
 use crate::stage::faults::Menu;
-use crate::ui::widgets::{LazyPane, deferred, when_fetched};
+use crate::ui::widgets::{LazyPane, deferred, lazy, when_fetched};
 use crate::ui::*;
 
 /// The longest time between the two taps of a double tap.
@@ -72,6 +72,31 @@ pub fn Stage() -> impl IntoView {
             <div class="stage-chart" node_ref=setup.chart_slot()></div>
         </section>
     }
+}
+
+/// Says that the picture is still loading, or in slow motion.
+#[component]
+fn Status(stage: StageContext) -> impl IntoView {
+    // An effect waits until the field has been measured, whereas a memo would lay out a stage of the wrong size.
+    let is_misfit = RwSignal::new(false);
+    effect(move |_| {
+        is_misfit.set_if_changed(stage.field.get().is_some() && stage.layout.get().awaits_fallback())
+    });
+    view! {
+        <Show when=move || is_misfit.get()>{lazy(tr!("The picture"), move || fetch_fallback(stage))}</Show>
+        <Show when=move || stage.setup.config().is_slowed && stage.playback.is_playing()>
+            <span class="slow-motion">{tr!("Slow motion")}</span>
+        </Show>
+    }
+}
+
+/// Fetches the layouts for a window that the step's template doesn't fit, and lays the stage out again.
+fn fetch_fallback(stage: StageContext) -> faultline_chunk::ChunkFuture<LazyPane> {
+    Box::pin(async move {
+        faultline_scene::Feature::Patterns.chunk().fetch().await?;
+        stage.fallback_arrived.set(());
+        Ok(Rc::new(|| ().into_view()) as LazyPane)
+    })
 }
 
 /// The interactive area. It handles the events of all buttons in the picture.
@@ -160,9 +185,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             on:pointerleave=move |_| stage.selection.highlight(None)
         >
             <Picture stage/>
-            <Show when=move || stage.setup.config().is_slowed && stage.playback.is_playing()>
-                <span class="slow-motion">{tr!("Slow motion")}</span>
-            </Show>
+            <Status stage/>
             <Show when=move || stage.has_had_particles.get()>
                 {deferred(move || load_canvas(stage))}
             </Show>

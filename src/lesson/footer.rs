@@ -13,6 +13,8 @@ use crate::ui::widgets::{Icon, hand_off_focus};
 use crate::ui::*;
 
 const CONFETTI_PIECES: u32 = 24;
+/// Where the focus goes after Reset, which then disappears.
+const STAGE_TAB_STOP: &str = ".picture [tabindex='0']";
 
 #[component]
 pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
@@ -27,11 +29,15 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
         Some(action) => Some(player.with(|runner| label(action, runner))),
         None => pager.intro_action().map(str::to_owned),
     });
-    let press = move |_| match action.get_untracked() {
+    let press = move |event| match action.get_untracked() {
         _ if is_loading.get_untracked() => {}
         None => pager.leave_intro(),
         Some(PrimaryAction::TryAnother) => {
             pager.turn_to(CardKind::Choices);
+            player.press_primary();
+        }
+        Some(PrimaryAction::Reset) => {
+            hand_off_focus(&event, ".app", STAGE_TAB_STOP);
             player.press_primary();
         }
         Some(_) => player.press_primary(),
@@ -47,13 +53,7 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
     let limits = use_restrictions();
     let (hides_hints, locks_hints) =
         (limits.hidden.contains(&Feature::Hints), limits.disables(Feature::Hints));
-    let aid = move |icon: Icon, label: &'static str, input: Input, disabled: bool| {
-        let press = move |event| {
-            hand_off_focus(&event, ".lesson-foot", "#go:not([hidden]), .btn");
-            player.send(input.clone());
-        };
-        view! { <button type="button" class="btn quiet aid" disabled=disabled on:click=press>{icon.view()}{label}</button> }
-    };
+    let aid = move |icon, label, input, disabled| aid(player, icon, label, input, disabled);
     // A task that was solved on an earlier visit can still be played.
     let can_undo = Memo::new(move |_| {
         has_acted.get()
@@ -113,6 +113,18 @@ pub fn Footer(player: LessonPlayer, pager: Pager) -> impl IntoView {
             })}
         </div>
     }
+}
+
+/// Renders a secondary button that sends `input`, and may disappear as a result.
+fn aid(player: LessonPlayer, icon: Icon, label: &'static str, input: Input, disabled: bool) -> View {
+    let press = move |event| {
+        match input {
+            Input::Attempt(AttemptInput::Reset) => hand_off_focus(&event, ".app", STAGE_TAB_STOP),
+            _ => hand_off_focus(&event, ".lesson-foot", "#go:not([hidden]), .btn"),
+        }
+        player.send(input.clone());
+    };
+    view! { <button type="button" class="btn quiet aid" disabled=disabled on:click=press>{icon.view()}{label}</button> }
 }
 
 /// Returns `true` if the main button shouldn't draw attention to `action`.

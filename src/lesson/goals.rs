@@ -123,7 +123,10 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
     let budget = Memo::new(move |_| {
         player.read(|it| {
             let offer = it.task().filter(|task| !task.is_over() || !task.is_won())?.offer();
-            Some([offer.rules?.remaining(&offer.spent), offer.rules?.remaining_requests(&offer.spent)])
+            Some([
+                offer.rules?.remaining(&offer.spent),
+                offer.rules?.remaining_requests(&offer.spent, &offer.moves),
+            ])
         })
     });
     let dead_end = Memo::new(move |_| player.read(|it| it.task()?.dead_end().map(str::to_owned)));

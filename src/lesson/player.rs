@@ -419,7 +419,7 @@ impl LessonPlayer {
                 Command::Step(count) => self.navigator.step_by(count),
                 Command::Act(action) => self.editor.act_or_warn(action),
                 Command::Perform(line) => {
-                    if let Err(error) = self.editor.perform(&line) {
+                    if let Err(error) = self.editor.perform_silently(&line) {
                         notify(Severity::Warning, error.0);
                     }
                 }

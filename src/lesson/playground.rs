@@ -83,7 +83,7 @@ fn progress(player: LessonPlayer, index: usize, goal: &Goal) -> View {
     let advice = move || {
         if asks_for_reset.get() {
             Some(
-                view! { <p class="dare-alert">{tr!("Earlier moves can spoil this dare, so reset first.")}</p> },
+                view! { <p class="dare-alert" role="alert">{tr!("Earlier moves can spoil this dare, so reset first.")}</p> },
             )
         } else if let Some(text) = near_miss.get() {
             Some(view! { <p class="dare-alert">{text}</p> })

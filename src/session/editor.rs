@@ -91,7 +91,9 @@ impl RunEditor {
     /// Applies an intervention at the displayed time. Intervening in the past creates a branch.
     pub fn act(self, action: Action) -> Result<(), SessionError> {
         self.check_unlocked()?;
-        self.intervene(|timeline| timeline.act(action).map(drop).map_err(SessionError::from))
+        self.announcing(|| {
+            self.intervene(|timeline| timeline.act(action).map(drop).map_err(SessionError::from))
+        })
     }
 
     /// Applies an intervention and shows a warning if it is rejected. In the sandbox, one in the past goes on to play
@@ -110,6 +112,11 @@ impl RunEditor {
 
     /// Executes one script line at the displayed time.
     pub fn perform(self, line: &str) -> Result<(), SessionError> {
+        self.announcing(|| self.perform_silently(line))
+    }
+
+    /// Like [`RunEditor::perform`], for a caller that announces the change in its own words.
+    pub fn perform_silently(self, line: &str) -> Result<(), SessionError> {
         // Letting time pass or testing a condition changes nothing.
         if !matches!(line.split_whitespace().next(), Some("run" | "expect")) {
             self.check_unlocked()?;
@@ -124,16 +131,19 @@ impl RunEditor {
         Err(SessionError(reason.to_owned()))
     }
 
+    fn announcing(self, change: impl FnOnce() -> Result<(), SessionError>) -> Result<(), SessionError> {
+        let before = untrack(|| self.run.view());
+        change().inspect(|()| self.run.announce_move(&before))
+    }
+
     fn intervene(
         self,
         act: impl FnOnce(&mut Timeline) -> Result<(), SessionError>,
     ) -> Result<(), SessionError> {
         let time = Time(self.publisher.time_us.get_untracked() as u64);
-        let before = untrack(|| self.run.view());
         self.publisher.edit(|engine| engine.intervene(time, act)).ok_or_else(SessionError::no_run)??;
         self.controller.send(Input::Event);
         self.publisher.publish_and_sync_time();
-        self.run.announce_move(&before);
         Ok(())
     }
 

@@ -33,7 +33,7 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
     view! {
         <header class="top lesson-header">
             <a class="btn square quiet" href=index aria-label=index_label title=index_label>{Icon::Back.view()}</a>
-            <p class="top-title"><b>{title}</b><span>{hook}</span></p>
+            <p class="top-title"><b>{title}</b>" "<span>{hook}</span></p>
             <div class="step-nav">
                 <button
                     type="button" class="btn quiet" aria-label=tr!("Previous step") title=tr!("Previous step")
@@ -44,7 +44,7 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
                 <div
                     class="steps" class:single=move || progress.get().1 < 2 role="progressbar"
                     aria-label=move || tr!("Step {step} of {total}", step = progress.get().0, total = progress.get().1)
-                    aria-valuemin="1" aria-valuemax=move || progress.get().1 aria-valuenow=move || progress.get().0
+                    aria-valuemin="0" aria-valuemax=move || progress.get().1 aria-valuenow=move || progress.get().0
                 >
                     {bars}
                 </div>

@@ -20,7 +20,6 @@ use crate::session::{
     use_restrictions, use_run, use_selection, use_stage_effects, use_stage_setup, use_view_mode,
 };
 use crate::stage::faults::{MenuAnchor, has_actions};
-use crate::ui::widgets::when_fetched;
 use crate::ui::*;
 
 /// The smallest size that a scene is laid out for, in pixels. A smaller stage scales it down.
@@ -61,6 +60,8 @@ pub struct StageSignals {
     pub canvas: Memo<Canvas>,
     pub scene: Memo<Rc<Scene>>,
     pub layout: Memo<Rc<Layout>>,
+    /// Plans the layout again. See [`Layout::awaits_fallback`].
+    pub fallback_arrived: RwSignal<()>,
     /// Notifies its subscribers on every animation frame in which something moved.
     pub renderer: RwSignal<Renderer>,
     /// Stays `true` once a frame has had particles, so that the canvas isn't recreated as traffic varies.
@@ -122,15 +123,6 @@ impl StageContext {
             set(&field.get()?.into(), "style", &format!("--taken:{}", taken as u32));
             Some(())
         });
-        let awaits_fallback = Memo::new(move |_| layout.get().awaits_fallback());
-        effect(move |_| {
-            field.get().filter(|_| awaits_fallback.get())?;
-            when_fetched(
-                || faultline_scene::Feature::Patterns.chunk().fetch(),
-                move |()| fallback_arrived.set(()),
-            );
-            Some(())
-        });
         let renderer = RwSignal::new(Renderer::default());
         let stage = StageContext::from_signals(StageSignals {
             run,
@@ -148,6 +140,7 @@ impl StageContext {
             canvas,
             scene,
             layout,
+            fallback_arrived,
             renderer,
             has_had_particles: Memo::new(move |had| {
                 had == Some(&true) || !renderer.read().particles().is_empty()

@@ -5,7 +5,7 @@ use std::hash::{Hash, Hasher};
 use faultline_course::moves::OpenMove;
 use faultline_model::StableHasher;
 use faultline_player::Touch;
-use faultline_scene::{Gesture, Handle, Point};
+use faultline_scene::{Gesture, Handle, Point, Scene};
 use leptos::ev::KeyboardEvent;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
@@ -97,9 +97,10 @@ pub fn mark_disabled(field: &Element, handles: &[Handle]) {
     }
 }
 
-/// Tells assistive technology where each knob is, and what activating a message does.
-pub fn describe_handles(field: &Element, handles: &[Handle]) {
-    for handle in handles {
+/// Tells assistive technology where each knob is, whose each request is, and what activating a message does. It
+/// announces a new message that a keyboard user could catch.
+pub fn describe_handles(field: &Element, scene: &Scene) {
+    for handle in &scene.handles {
         if let Gesture::Deliver(id) | Gesture::Catch(id) = handle.gesture
             && let Some(message) = element_in(field, &target_id(&Target::Msg(id)))
         {
@@ -109,10 +110,17 @@ pub fn describe_handles(field: &Element, handles: &[Handle]) {
             } else {
                 tr!("Moving. Activate to catch it")
             };
+            let is_new = !is_waiting && !scene.has_tools && !message.has_attribute("aria-description");
+            if is_new && matches!(field.query_selector(":focus-visible"), Ok(Some(_))) {
+                announce(message.get_attribute("aria-label").unwrap_or_default());
+            }
             set(&message, "aria-description", effect);
             continue;
         }
         let element = element_in(field, &handle_id(handle.gesture));
+        if let (Some(element), Gesture::Request(node, _)) = (&element, handle.gesture) {
+            set(element, "aria-description", scene.node(node).map_or("", |node| &node.name));
+        }
         if let Some((element, (_, label))) = element.zip(handle.stops.get(handle.stop)) {
             set(&element, "aria-valuemin", "0");
             set(&element, "aria-valuemax", &(handle.stops.len() - 1).to_string());

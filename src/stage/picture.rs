@@ -179,7 +179,7 @@ fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
             scene.hosted.iter().filter(|&&node| can_move(stage, node)).map(|&node| Target::Node(node)),
         );
         mark(&field, "movable", &targets);
-        describe_handles(&field, &scene.handles);
+        describe_handles(&field, &scene);
         update_tab_stop(&field);
         // A status is a live region by default, but a running count would flood screen readers.
         let (banner, element) = (scene.banner.as_ref()?, field.query_selector("svg [role=status]").ok()??);

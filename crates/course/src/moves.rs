@@ -76,13 +76,15 @@ fn outdated_message(world: &dyn AnyWorld) -> Option<MsgId> {
         .find_map(|message| (message.epoch? < world.node(message.to.node)?.epoch?).then_some(message.msg_id))
 }
 
-/// Returns the messages that wait on a link that is cut.
-fn cut_off_messages(world: &dyn AnyWorld) -> Vec<MsgId> {
-    let links = world.stage_view().links;
-    let is_cut = |it: &PendingMessage| {
-        links.iter().any(|link| link.cut && (link.from.node, link.to.node) == (it.from, it.to))
-    };
-    messages(world).into_iter().filter(|it| it.is_caught && is_cut(it)).map(|it| it.id).collect()
+/// Returns the drops of the messages that wait between two sides, which a cut takes with it.
+fn losses_between(sides: &[Vec<NodeId>], world: &dyn AnyWorld) -> Vec<Action> {
+    let crosses =
+        |it: &PendingMessage| sides.iter().all(|side| side.contains(&it.from) || side.contains(&it.to));
+    messages(world)
+        .into_iter()
+        .filter(|it| it.is_caught && crosses(it))
+        .map(|it| Action::Drop(it.id))
+        .collect()
 }
 
 /// Returns the pending timers of all nodes.
@@ -141,8 +143,12 @@ impl Rules {
     pub fn spend(&self, mut spent: Spent, world: &dyn AnyWorld, gesture: Gesture) -> Spent {
         match gesture {
             Gesture::Request(_, index) | Gesture::Slide(_, index) => {
-                let index = usize::from(index);
-                spent.requests[index] += u8::from(self.requests[index].times != Rules::UNLIMITED);
+                let used = &self.requests[usize::from(index)];
+                for (request, uses) in self.requests.iter().zip(&mut spent.requests) {
+                    let shares_limit =
+                        request.id == used.id || !used.pool.is_empty() && request.pool == used.pool;
+                    *uses += u8::from(shares_limit && request.times != Rules::UNLIMITED);
+                }
             }
             Gesture::TimeOut(node) if self.timer(world, node).is_some_and(|(_, label)| !label.is_empty()) => {
             }
@@ -403,9 +409,16 @@ impl Rules {
             Gesture::Pause(node) => vec![Action::Pause(node)],
             Gesture::Resume(node) => vec![Action::Resume(node)],
             Gesture::Skew(node) => vec![Action::Skew(node, self.clocks[stop])],
-            Gesture::Cut(a, b) => vec![Action::Cut(a, b), Action::Cut(b, a)],
+            Gesture::Cut(a, b) => {
+                [vec![Action::Cut(a, b), Action::Cut(b, a)], losses_between(&[vec![a], vec![b]], world)]
+                    .concat()
+            }
             Gesture::Reconnect(a, b) => vec![Action::Heal(a, b), Action::Heal(b, a)],
-            Gesture::Partition => vec![Action::Partition(self.sides(world.cast(), stop))],
+            Gesture::Partition => {
+                let sides = self.sides(world.cast(), stop);
+                let losses = losses_between(&sides, world);
+                [vec![Action::Partition(sides)], losses].concat()
+            }
             Gesture::Heal => vec![Action::HealAll],
         }
     }
@@ -427,9 +440,6 @@ impl Rules {
             _ => {}
         }
         actions.into_iter().try_for_each(|action| board.act(action))?;
-        if matches!(chosen.gesture, Gesture::Cut(..) | Gesture::Partition) {
-            cut_off_messages(board.world()).into_iter().try_for_each(|id| board.act(Action::Drop(id)))?;
-        }
         self.settle(board);
         if self.flow > Duration::ZERO {
             // A timeline doesn't record the idle time after its last event, so the flow ends with an event.

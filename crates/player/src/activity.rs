@@ -11,6 +11,7 @@ mod design;
 mod dial;
 mod hints;
 mod machine;
+mod mistakes;
 mod ordering;
 pub(crate) mod playground;
 mod repair;

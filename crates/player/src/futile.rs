@@ -11,7 +11,7 @@ use crate::staging::bare_scene;
 
 /// The reason why a delivery has no effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Futility {
+pub(crate) enum Futility {
     /// The receiver is down, or the link is cut.
     Lost(Loss),
     /// The receiver ignores the message, and has its own words for that.
@@ -24,7 +24,7 @@ pub enum Futility {
 
 impl Futility {
     /// Returns the reason in words. `node` is the receiver's name.
-    pub fn describe(&self, node: &str) -> String {
+    fn describe(&self, node: &str) -> String {
         match self {
             Futility::Lost(Loss::Down) => tr!("{node} is down, so the message is lost"),
             Futility::Lost(_) => tr!("The message can’t reach {node}, so it’s lost"),
@@ -36,7 +36,7 @@ impl Futility {
 }
 
 /// If `gesture` would deliver a message to no effect, returns the event of that delivery and the reason.
-pub fn futility(gesture: Gesture, world: &dyn AnyWorld) -> Option<(Event, Futility)> {
+pub(crate) fn futility(gesture: Gesture, world: &dyn AnyWorld) -> Option<(Event, Futility)> {
     let Gesture::Deliver(id) = gesture else { return None };
     let mut after = world.fork();
     let event = after.apply(&Action::Deliver(id)).ok()?;

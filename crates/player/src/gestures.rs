@@ -28,8 +28,8 @@ pub enum Intent {
     Move(OpenMove),
     /// A touch that is refused or needs another, with a note to show at a target.
     Remark(Option<Target>, String),
-    /// A machine that changed sides in the partition being picked, with a sentence that says so.
-    Pick(Target, String),
+    /// A machine that changed sides in the partition being picked, and whether it will be cut off.
+    Pick(NodeId, bool),
     /// A tap on something that doesn't have exactly one move, or on the ground.
     Inspect(Option<Target>),
     /// A knob that has moved without taking effect.
@@ -78,15 +78,14 @@ impl GestureRecognizer {
 
     fn tap(&mut self, target: Target, offer: &Offer<'_>, cast: &Cast) -> Intent {
         if let (Target::Node(node), Some(picked)) = (target, &mut self.picked) {
-            let name = cast.name(node);
             return match picked.binary_search(&node) {
                 Ok(index) => {
                     picked.remove(index);
-                    Intent::Pick(target, tr!("{name} stays with the rest"))
+                    Intent::Pick(node, false)
                 }
                 Err(index) => {
                     picked.insert(index, node);
-                    Intent::Pick(target, tr!("{name} will be cut off"))
+                    Intent::Pick(node, true)
                 }
             };
         }

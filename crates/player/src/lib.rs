@@ -22,7 +22,7 @@ mod command;
 mod context;
 pub mod deck;
 pub mod demonstration;
-pub mod futile;
+mod futile;
 pub mod gestures;
 mod input;
 mod knobs;

@@ -1,6 +1,7 @@
 //! The sequencer, which takes the learner through a lesson's steps and passes each input to the part that handles it.
 
 use faultline_course::{Inline, Lesson, Settings};
+use faultline_i18n::tr;
 use faultline_scene::{Scene, Staging, Target};
 use faultline_sim::{Timeline, WorldView};
 
@@ -383,7 +384,13 @@ impl Player {
         match self.gestures.interpret(meant.as_ref().unwrap_or(touch), &offer, world.cast()) {
             Intent::Move(chosen) => self.activity.machine.make_move(chosen, &mut self.cx, timeline)?,
             Intent::Remark(target, text) => self.cx.show(Feedback::Remark(target, text)),
-            Intent::Pick(_, text) => self.cx.show(Feedback::Announcement(text)),
+            Intent::Pick(node, is_apart) => {
+                let (_, scene) = self.staged_scene(timeline);
+                let name = scene.spoken_name(node);
+                let text =
+                    if is_apart { tr!("{name} will be cut off") } else { tr!("{name} stays with the rest") };
+                self.cx.show(Feedback::Announcement(text));
+            }
             Intent::Inspect(target) => {
                 let (_, scene) = self.staged_scene(timeline);
                 let text = offer.explain(target, &scene, world, self.cx.runner.phase() == Phase::Predict);

@@ -164,7 +164,8 @@ pub(crate) fn return_to_own_run(cx: &mut Context) {
 pub(crate) fn answer_quiz(cx: &mut Context, question: usize, option: usize) -> Result {
     let Some(is_correct) = cx.runner.answer_quiz(question, option) else { return Ok(()) };
     let verdict = if is_correct { tr!("Right.") } else { tr!("Not right.") };
-    cx.show(Feedback::Announcement(verdict.to_owned()));
+    let feedback = plain_text(&cx.runner.lesson().quiz[question].options[option].feedback);
+    cx.show(Feedback::Announcement([verdict, &feedback].join(" ")));
     show_quiz_run(cx, question)
 }
 

@@ -529,10 +529,10 @@ fn next_handle_is_there_while_the_move_plays_and_cuts_it_short() {
 }
 
 #[test]
-fn move_that_is_going_to_lose_offers_no_next_one() {
+fn move_that_is_going_to_lose_still_offers_the_next_ones() {
     let mut driver = Driver::open(task_step());
     driver.send(AttemptInput::Move("deliver C1->Lock Acquire".to_owned())).unwrap();
-    assert!(driver.task().is_playing() && driver.scene().handles.is_empty());
+    assert!(driver.task().is_playing() && !driver.scene().handles.is_empty());
 }
 
 #[test]

@@ -145,11 +145,6 @@ impl Watcher {
         entry.is_some_and(|(_, progress)| predicate.is_met(moment, progress))
     }
 
-    /// Returns `true` if the condition of a mistake from [`WatchReport::mistakes`] still holds.
-    pub(crate) fn shows_mistake(&self, mistake: (usize, usize)) -> bool {
-        self.mistakes.iter().any(|(goal, index, trigger)| (*goal, *index) == mistake && trigger.held)
-    }
-
     /// Returns the indexes of the notes that have fired and still hold, oldest first.
     pub fn active_notes(&self) -> &[usize] {
         &self.active_notes

@@ -158,6 +158,9 @@ fn in_band(band: Rect) -> Rect {
     rect(band.x + 4.0, band.y, band.width - 8.0, band.height - 3.0)
 }
 
+/// The CSS classes of an outcome that a better one has replaced.
+pub(crate) const REPLACED_OUTCOME: &str = "bad struck replaced";
+
 /// Draws an outcome under the worse one that it replaces. Returns `None` unless each fits on one line.
 fn correction_item(banner: &Banner, strip: Rect) -> Option<Item> {
     let (box_class, text_class) = match banner.tone {
@@ -179,7 +182,13 @@ fn correction_item(banner: &Banner, strip: Rect) -> Option<Item> {
     let bounds = rect(strip.center().x - width / 2.0, strip.y, width, height);
     let (mut pen, mut rest) = (Pen::default(), bounds.inflated(-3.0));
     pen.rect(box_class, bounds, 14.0);
-    pen.text("bad struck", rest.take_top(old_font.line_height()), Align::Center, old_font, &banner.replaces);
+    pen.text(
+        REPLACED_OUTCOME,
+        rest.take_top(old_font.line_height()),
+        Align::Center,
+        old_font,
+        &banner.replaces,
+    );
     pen.text(text_class, rest, Align::Center, font, &label);
     Some(Item::fixed(Key::Banner, "banner", bounds, pen, label))
 }

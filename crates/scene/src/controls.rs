@@ -32,7 +32,7 @@ pub(crate) fn verb(gesture: Gesture, text: &str) -> &str {
 
 /// Returns a handle's accessible name.
 pub(crate) fn name(handle: &Handle, node: &Node) -> String {
-    let node = if node.takes_tools { &node.key } else { &node.name };
+    let node = &node.spoken_name;
     match handle.gesture {
         Gesture::Request(..) => handle.text.clone(),
         Gesture::Skew(_) => tr!("Clock of {node}"),

@@ -169,6 +169,7 @@ fn describe_node(
     let mut node = Node {
         id: view.node,
         key: view.id.clone(),
+        spoken_name: if casting.has_tools { view.id.clone() } else { name.clone() },
         group: view.cast_role,
         is_client: view.is_client,
         status: status(view, &name),
@@ -432,7 +433,14 @@ fn spoken_cell(cell: &Cell) -> String {
         Some(Storage::Disk) => tr!("on disk"),
         None => "",
     };
-    let value = join(" ", &[translate(&cell.label), translate(&cell.text), place]);
+    let text = match &cell.drawing {
+        // By ear, two cards would be one card with two words.
+        Drawing::Cards(cards) if cards.len() > 1 && cell.text == Cell::row("", cards.clone()).text => {
+            tr!("{count} entries: {list}", count = cards.len(), list = list(cards))
+        }
+        _ => translate(&cell.text).to_owned(),
+    };
+    let value = join(" ", &[translate(&cell.label), &text, place]);
     let erased = if cell.erased.is_empty() {
         String::new()
     } else {

@@ -157,6 +157,8 @@ pub struct Node {
     pub id: NodeId,
     /// The node's name in scripts and arrangements, such as "A1".
     pub key: String,
+    /// What the accessible names of its messages, links and buttons call it: its name or, in the sandbox, its key.
+    pub spoken_name: String,
     /// The node's fixed role in the cast. Nodes with the same one get cards of the same size.
     pub group: &'static str,
     /// Whether the node is a client.
@@ -355,9 +357,9 @@ pub enum Travel {
 }
 
 impl Scene {
-    /// Returns what accessible names call a node: its name in the picture or, in the sandbox, the ID that scripts use.
-    pub(crate) fn spoken_name(&self, id: NodeId) -> &str {
-        self.node(id).map_or("", |node| if self.has_tools { &node.key } else { &node.name })
+    /// Returns what accessible names call a node, or nothing if it's hidden.
+    pub fn spoken_name(&self, id: NodeId) -> &str {
+        self.node(id).map_or("", |node| &node.spoken_name)
     }
 
     /// Returns the visible node with the given ID.

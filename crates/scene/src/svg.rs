@@ -7,6 +7,7 @@ use faultline_i18n::tr;
 use faultline_model::Hue;
 use faultline_model::text::escape;
 
+use crate::annotations::REPLACED_OUTCOME;
 use crate::mark::{Align, Mark, Shape};
 use crate::{Frame, Item, Key, Point, art};
 
@@ -86,10 +87,12 @@ impl Mark {
                 };
                 // Browsers disagree about `dominant-baseline`, so center the capitals by hand.
                 let [x, y, size] = [at.x, at.y + font.size * 0.35, font.size].map(Px);
+                // Read aloud, an outcome that is struck out would sound like the current one.
+                let hidden = if self.class == REPLACED_OUTCOME { r#" aria-hidden="true""# } else { "" };
                 let (weight, text) = (if font.bold { 700 } else { 600 }, escape(text));
                 write!(
                     out,
-                    r#"<text {attributes} x="{x}" y="{y}" font-size="{size}" font-weight="{weight}" text-anchor="{anchor}">{text}</text>"#
+                    r#"<text {attributes}{hidden} x="{x}" y="{y}" font-size="{size}" font-weight="{weight}" text-anchor="{anchor}">{text}</text>"#
                 )
             }
             Shape::Art(bounds, ..) | Shape::Picture(bounds, _) | Shape::Icon(bounds, _) => {

@@ -101,15 +101,17 @@ impl Frame {
         let subject = self.items.iter().chain(&self.waiting).find(|item| item.key == tip.subject)?;
         let (anchor, obstacles) = (subject.extent(), self.occupied());
         let area = rect(0.0, 0.0, self.width, self.height).inflated(-2.0);
-        // A tip covers a wire, and so the messages on it, only if it has to, and never if they are to be caught.
+        // A tip covers a wire, and so the messages on it, only if it has to, and never for the two that
+        // appear while messages move.
         let mut with_wires = obstacles.clone();
         for mark in self.items.iter().filter(|it| matches!(it.key, Key::Wire(..))).flat_map(|it| &it.marks) {
             if let Shape::Polyline(points) = &mark.shape {
                 with_wires.extend(points.iter().map(|&at| Rect::around(at, 3.0 * GAP, 3.0 * GAP)));
             }
         }
-        let (font, bounds) = find_room(tip.text, anchor, area, &with_wires)
-            .or_else(|| find_room(tip.text, anchor, area, &obstacles).filter(|_| tip.name != "catch"))?;
+        let (font, bounds) = find_room(tip.text, anchor, area, &with_wires).or_else(|| {
+            find_room(tip.text, anchor, area, &obstacles).filter(|_| !["catch", "menu"].contains(&tip.name))
+        })?;
         let mut pen = Pen::default();
         draw_bubble(&mut pen, bounds, anchor);
         let text = Rect::around(bounds.center(), bounds.width - 2.0 * PADDING.x + 1.0, bounds.height);

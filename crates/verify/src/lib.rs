@@ -12,7 +12,6 @@ mod assumptions;
 mod conditions;
 mod consequences;
 mod dares;
-mod deliveries;
 pub mod designs;
 mod duds;
 mod execution;
@@ -88,8 +87,6 @@ pub enum LessonCheck {
     DaresAreIndependent,
     /// Each dare can be won with three seconds of screen time between moves, and without Pause.
     DaresAreUnhurried,
-    /// A message that the learner delivers in a task either has an effect, or its receiver can say why it has none.
-    IgnoredMessagesSayWhy,
     /// A lesson ends with a playground, at least half of the steps are played on the stage, at most two are answered from a
     /// list, and machines keep their color unless a step says otherwise.
     StepsAreInteractive,
@@ -144,7 +141,6 @@ impl LessonCheck {
         LessonCheck::ConditionsAreNamed,
         LessonCheck::DaresAreIndependent,
         LessonCheck::DaresAreUnhurried,
-        LessonCheck::IgnoredMessagesSayWhy,
         LessonCheck::StepsAreInteractive,
         LessonCheck::AnyPlayWorks,
         LessonCheck::VerdictsMatchFrames,
@@ -193,7 +189,6 @@ impl LessonCheck {
             LessonCheck::ConditionsAreNamed => "goals name their conditions",
             LessonCheck::DaresAreIndependent => "each dare takes its own idea, at any time",
             LessonCheck::DaresAreUnhurried => "no dare needs quick hands",
-            LessonCheck::IgnoredMessagesSayWhy => "an ignored message says why",
             LessonCheck::StepsAreInteractive => "steps are played on one scene",
             LessonCheck::AnyPlayWorks => "random play gets responses, verdicts and legible frames",
             LessonCheck::VerdictsMatchFrames => "verdicts and handles agree with the frame on screen",
@@ -361,7 +356,6 @@ enum Task {
     ImpatientPlay(usize),
     Dares(usize),
     Pace(usize),
-    Deliveries(usize),
     Places,
     Text,
 }
@@ -379,7 +373,6 @@ impl Task {
             LessonCheck::TextFits => matches!(self, Task::Step(_) | Task::Quiz(_)),
             LessonCheck::DaresAreIndependent => matches!(self, Task::Dares(_)),
             LessonCheck::DaresAreUnhurried => matches!(self, Task::Pace(_)),
-            LessonCheck::IgnoredMessagesSayWhy => matches!(self, Task::Deliveries(_)),
             LessonCheck::AnswersMatchPictures => matches!(self, Task::Verdicts(_)),
             LessonCheck::MachinesKeepPlaces => matches!(self, Task::Places),
             LessonCheck::FixesHold => matches!(self, Task::Searches(_)),
@@ -421,7 +414,6 @@ impl Checker {
                 Task::ImpatientPlay(it),
                 Task::Dares(it),
                 Task::Pace(it),
-                Task::Deliveries(it),
                 Task::Verdicts(it),
             ]
         }));
@@ -513,8 +505,7 @@ impl Checker {
             | Task::RandomPlay(step)
             | Task::ImpatientPlay(step)
             | Task::Dares(step)
-            | Task::Pace(step)
-            | Task::Deliveries(step) => step == index,
+            | Task::Pace(step) => step == index,
             Task::Quiz(_) | Task::Places | Task::Text => false,
         });
         self
@@ -533,11 +524,9 @@ impl Checker {
             Task::Step(step) | Task::StoredAttacks(step) | Task::Verdicts(step) => ("checking step", step),
             Task::Searches(step) | Task::FirstMoves(step) => ("searching every position of step", step),
             Task::Designs(step) => ("searching for attacks on the designs of step", step),
-            Task::RandomPlay(step)
-            | Task::ImpatientPlay(step)
-            | Task::Dares(step)
-            | Task::Pace(step)
-            | Task::Deliveries(step) => ("making random moves in step", step),
+            Task::RandomPlay(step) | Task::ImpatientPlay(step) | Task::Dares(step) | Task::Pace(step) => {
+                ("making random moves in step", step)
+            }
             Task::Places | Task::Text => return Some("checking the whole lesson".to_owned()),
         };
         Some(format!("{work} {}", index + 1))
@@ -578,7 +567,6 @@ impl Checker {
                 interaction::check_impatient_play(lesson, step, *play_percent, report)
             }
             Some(Task::Pace(step)) => dares::check_pace(lesson, step, report),
-            Some(Task::Deliveries(step)) => deliveries::check(lesson, step, *play_percent, report),
             Some(Task::Places) => places::check_places(lesson, report),
             Some(Task::Text) => {
                 language::check_language(lesson, rehearsals, report);

@@ -1,11 +1,14 @@
 //! Checks goals through the lesson player: the authored attempts at a task, and that no goal can be won without thought.
 
+use std::error::Error;
 use std::sync::Arc;
 
 use faultline_course::{Goal, Lesson, Settings, plain_text};
+use faultline_player::AttemptInput;
 use faultline_player::moves::move_keys;
 use faultline_player::prepare::prepare_setup;
-use faultline_player::rehearsal::{AttemptResult, attempt};
+use faultline_player::rehearsal::{AttemptResult, Driver, attempt};
+use faultline_scene::Gesture;
 
 use super::execution::check_link;
 use super::play::first_met;
@@ -124,6 +127,21 @@ impl Task<'_> {
         check_link(&first.timeline)
     }
 
+    /// Checks that a learner who makes the mistake in `moves`, and then delivers the waiting messages, hears about it.
+    fn check_told(&self, moves: &str) -> Result<String, Box<dyn Error>> {
+        let mut driver = Driver::attempting(self.lesson, self.step, moves)?;
+        for deliveries in 0..MAX_BLIND_MOVES {
+            if driver.player.task().is_some_and(|it| it.feedback().is_some() || it.comment().is_some()) {
+                return Ok(format!("gets feedback after {deliveries} more deliveries"));
+            }
+            let delivery = driver.moves().iter().find(|it| matches!(it.open.gesture, Gesture::Deliver(_)));
+            let Some(key) = delivery.map(|it| it.key.clone()) else { break };
+            driver.send(AttemptInput::Move(key))?;
+            driver.play_out()?;
+        }
+        Err("gets no feedback once the waiting messages are delivered".into())
+    }
+
     /// Checks that `moves` miss the goal and trigger the feedback of `mistake`, if one is given.
     fn check_miss(&self, goal: &Goal, moves: &str, mistake: Option<usize>) -> Result<String, String> {
         let mut result = self.attempt(moves)?;
@@ -135,7 +153,9 @@ impl Task<'_> {
             (Some(expected), Some(actual)) if actual != expected => {
                 Err(format!("triggers the feedback of try {} instead", actual + 1))
             }
-            (Some(_), _) if !result.remaining.is_empty() => Ok("goes on until its result shows".to_owned()),
+            (Some(_), _) if !result.remaining.is_empty() => {
+                self.check_told(moves).map_err(|error| error.to_string())
+            }
             _ => Ok("does not reach the goal".to_owned()),
         }
     }

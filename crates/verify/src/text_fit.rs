@@ -6,8 +6,9 @@ mod design;
 pub(super) mod quiz;
 mod typeset;
 
-use faultline_course::moves::Spent;
-use faultline_course::{Block, Choice, Dial, Goal, Inline, Lesson, Rules, Step, XAxis, plain_text};
+use faultline_course::{
+    Block, Choice, ClientRequest, Dial, Goal, Inline, Lesson, Rules, Step, XAxis, plain_text,
+};
 use faultline_player::activity::{Dares, describe_dead_end};
 use faultline_player::deck::{Card, CardKind, Part};
 use faultline_player::rehearsal::{Rehearsal, Still, TextState};
@@ -228,7 +229,7 @@ impl Text<'_> {
         let goals = &self.step.goals;
         let hints = goals.iter().flat_map(|goal| &goal.hints).map(|hint| boxed(BOXED.height(hint)));
         let has_limits =
-            |it: &&Rules| !it.budget.is_empty() || !it.remaining_requests(&Spent::default()).is_empty();
+            |it: &&Rules| !it.budget.is_empty() || it.requests.iter().any(ClientRequest::is_counted);
         let budget = self.step.task.iter().filter(has_limits).map(|_| BUDGET);
         let prompt = self.step.predicts_moves().then_some(CAPTION.line_height);
         let remark = tallest(hints.chain([stack(budget.chain(prompt)), boxed(self.feedback())]));

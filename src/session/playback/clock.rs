@@ -26,6 +26,8 @@ const GUIDED_ANNOUNCE_INTERVAL_MS: f64 = 900.0;
 
 /// The speed factor while the learner aims at a message, by hovering over it or with the Drop tool.
 const AIMING_SPEED_FACTOR: f64 = 0.2;
+/// The speed factor while a keyboard user could catch a message, which takes several key presses.
+const KEYBOARD_SPEED_FACTOR: f64 = 0.25;
 /// Limits the hover slowdown, since the pointer may be there by accident.
 const MAX_HOVER_MS: f64 = 2_500.0;
 
@@ -44,11 +46,22 @@ pub fn start_clock() {
             match playback.speed() {
                 _ if !playback.is_playing() => {}
                 _ if playback.is_walking() => clock.tick_walk(playback, delta_ms),
+                Speed::Guided if is_aiming_by_key(setup) => {
+                    clock.tick_guided(playback, delta_ms * KEYBOARD_SPEED_FACTOR, None)
+                }
                 Speed::Guided => clock.tick_guided(playback, delta_ms, hovered_message(selection, setup)),
                 Speed::Scaled(_) | Speed::ByEvent => clock.tick(playback, delta_ms),
             }
         });
     });
+}
+
+/// Returns `true` if a lesson's stage has the keyboard's focus and a message that can be caught.
+fn is_aiming_by_key(setup: StageSetup) -> bool {
+    let staging = setup.staging();
+    !staging.casting.has_tools
+        && staging.overlay.handles.iter().any(|handle| matches!(handle.gesture, Gesture::Catch(_)))
+        && matches!(document().query_selector(".picture :focus-visible"), Ok(Some(_)))
 }
 
 /// Returns the highlighted in-flight message, if a tap would catch it.

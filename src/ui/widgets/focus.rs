@@ -37,7 +37,9 @@ pub fn reveal_element(element: &web_sys::Element) {
 
 /// Returns `true` if no element has focus, such as after the focused element is removed.
 pub fn is_focus_lost() -> bool {
-    document().active_element().is_none_or(|active| active.tag_name() == "BODY")
+    document()
+        .active_element()
+        .is_none_or(|active| active.tag_name() == "BODY" || active.has_attribute("hidden"))
 }
 
 /// Moves focus away from a button that removes itself when clicked. If focus is lost on the next frame, it
@@ -47,10 +49,9 @@ pub fn hand_off_focus(event: &MouseEvent, container: &str, selector: &'static st
     let Some(container) = button.and_then(|button| button.closest(container).ok().flatten()) else { return };
     request_animation_frame(move || {
         let lost = is_focus_lost();
+        // An SVG element has the same `focus` method.
         let next = container.query_selector(selector).ok().flatten();
-        if let Some(next) =
-            next.and_then(|next| next.dyn_into::<web_sys::HtmlElement>().ok()).filter(|_| lost)
-        {
+        if let Some(next) = next.map(JsCast::unchecked_into::<web_sys::HtmlElement>).filter(|_| lost) {
             let _ = next.focus();
         }
     });

@@ -83,6 +83,7 @@ impl BlockContext<'_> {
             when: form.when.map(|when| self.predicate(when)),
             after: self.optional_duration(form.after),
             fault: form.fault,
+            pool: form.pool,
         }
     }
 

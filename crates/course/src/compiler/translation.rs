@@ -518,6 +518,7 @@ impl<'t> Translator<'t> {
             request.id = self.replace_words(&request.id);
             self.text(&mut request.label);
             self.text(&mut request.fault);
+            self.text(&mut request.pool);
             request.stops.iter_mut().for_each(|(_, label)| self.text(label));
         }
         rules.timers.iter_mut().for_each(|timer| self.text(&mut timer.label));

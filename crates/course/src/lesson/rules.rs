@@ -112,6 +112,8 @@ pub struct ClientRequest {
     pub follows: Option<String>,
     /// The maximum number of uses per attempt, or [`Rules::UNLIMITED`].
     pub times: u8,
+    /// The name of a limit that it shares with other requests, or empty.
+    pub pool: String,
     /// A condition for offering the request.
     pub when: Option<Predicate>,
     /// The time that passes before the request is made.

@@ -5,7 +5,7 @@ use faultline_model::format;
 use faultline_scene::{Gesture, Scene};
 
 use super::{OpenMove, Spent};
-use crate::{FaultMove, Rules};
+use crate::{ClientRequest, FaultMove, Rules};
 
 /// Describes a clock that is `offset` microseconds ahead.
 pub fn clock_error(offset: i64) -> String {
@@ -34,6 +34,13 @@ impl FaultMove {
     }
 }
 
+impl ClientRequest {
+    /// Returns `true` if the page counts down the request's uses. One that happens once needs no count.
+    pub fn is_counted(&self) -> bool {
+        self.fault.is_empty() && (2..Rules::UNLIMITED).contains(&self.times)
+    }
+}
+
 impl Rules {
     /// Returns what is left of each limited fault in words, with whether it's used up.
     pub fn remaining(&self, spent: &Spent) -> Vec<(String, bool)> {
@@ -45,18 +52,23 @@ impl Rules {
             .collect()
     }
 
-    /// Like [`Rules::remaining`], for the requests that can be repeated a limited number of times. Those with the same
-    /// label share an entry, as in “Read × 2 + 1”.
-    pub fn remaining_requests(&self, spent: &Spent) -> Vec<(String, bool)> {
-        let mut entries: Vec<(String, bool)> = vec![];
-        for (request, &uses) in self.requests.iter().zip(&spent.requests) {
-            if !request.fault.is_empty() || !(2..Rules::UNLIMITED).contains(&request.times) {
-                continue;
-            }
-            let (heading, left) = (format!("{} × ", request.label), request.times.saturating_sub(uses));
-            match entries.iter_mut().find(|(text, _)| text.starts_with(&heading)) {
-                Some(entry) => *entry = (format!("{} + {left}", entry.0), entry.1 && left == 0),
-                None => entries.push((format!("{heading}{left}"), left == 0)),
+    /// Like [`Rules::remaining`], for the requests that can be repeated a limited number of times, as in “Read × 2”. It
+    /// leaves out those that aren't among `moves` for some other reason.
+    pub fn remaining_requests(&self, spent: &Spent, moves: &[OpenMove]) -> Vec<(String, bool)> {
+        let mut entries = vec![];
+        for ((index, request), &uses) in (0..).zip(&self.requests).zip(&spent.requests) {
+            let left = request.times.saturating_sub(uses);
+            let is_offered = moves.iter().any(|it| matches!(it.gesture, Gesture::Request(_, other) | Gesture::Slide(_, other) if other == index));
+            let ClientRequest { label, at, pool, .. } = request;
+            let has_namesake = self.requests.iter().any(|it| it.label == *label && it.at != *at);
+            let text = match (pool.is_empty(), has_namesake) {
+                (false, _) => format!("{pool} × {left}"),
+                (true, true) => format!("{at}: {label} × {left}"),
+                (true, false) => format!("{label} × {left}"),
+            };
+            let entry = (text, left == 0);
+            if request.is_counted() && (is_offered || left == 0) && !entries.contains(&entry) {
+                entries.push(entry);
             }
         }
         entries

@@ -109,6 +109,8 @@ impl PlaygroundState {
             self.changes.retain(|change| change.since <= timeline.cursor());
             self.changes.push(Change { since: timeline.cursor() + 1, control, value });
             cx.commands.extend(move_keys(&script).into_iter().map(|line| Command::Perform(line.to_owned())));
+            let Control { label, values, .. } = &self.controls()[control];
+            cx.show(Feedback::Announcement(format!("{label}: {}", values[value].label)));
         }
         // Only a pause that the learner has chosen outlasts the press of a control.
         if self.is_waiting || self.is_restored || cx.transport.is_playing() {
@@ -332,9 +334,14 @@ fn interventions(script: &str) -> Vec<Act> {
 /// Returns `true` if a control's script only configures the system, as opposed to an action such as a failover.
 fn is_setting(script: &str) -> bool {
     use Act::{Bandwidth, Latency, MakeByzantine, MakeHonest, SetLoss, Tune};
-    interventions(script).iter().all(|it| {
-        matches!(it, Tune(..) | Latency(..) | Bandwidth(..) | SetLoss(..) | MakeByzantine(..) | MakeHonest(_))
-    })
+    let acts = interventions(script);
+    !acts.is_empty()
+        && acts.iter().all(|it| {
+            matches!(
+                it,
+                Tune(..) | Latency(..) | Bandwidth(..) | SetLoss(..) | MakeByzantine(..) | MakeHonest(_)
+            )
+        })
 }
 
 /// Returns a node that a control's script invokes, but that is down.

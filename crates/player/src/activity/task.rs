@@ -18,6 +18,7 @@ use faultline_scene::{Gesture, Handle, Target};
 use faultline_sim::{EventKind, Timeline};
 
 use super::dead_end::{DeadEnd, describe_dead_end, missing_condition};
+use super::mistakes::Mistakes;
 use super::{Hints, Machine};
 use crate::context::Context;
 use crate::futile::{self, futility};
@@ -82,10 +83,13 @@ pub struct TaskState {
     earned: Vec<(String, GoalCost)>,
     /// The same for a puzzle's stars.
     earned_stars: u8,
-    /// The mistakes that have had no verdict yet, each as the index of its goal and its own.
-    mistakes: Vec<(usize, usize)>,
-    /// The comment on a mistake that the last move has shown, while other messages still wait.
+    mistakes: Mistakes,
+    /// Whether this attempt has been counted as a failure.
+    has_failed: bool,
+    /// Feedback on a mistake that is shown while the attempt goes on.
     comment: Option<String>,
+    /// Whether the queued move was chosen before the last one's verdict, so that the learner hasn't read it.
+    is_hasty: bool,
     /// What a receiver will say about the message that it ignores in the move that is playing.
     ignored: Option<(NodeId, String)>,
     hints: Hints,
@@ -208,9 +212,9 @@ impl TaskState {
         if let Turn::Lost(feedback, _) = &self.turn { Some(feedback) } else { None }
     }
 
-    /// Returns the author's comment on the last move, if it was a mistake but the attempt goes on.
+    /// Returns the author's comment on a recent mistake, while the attempt goes on.
     pub fn comment(&self) -> Option<&str> {
-        self.comment.as_deref().filter(|_| !self.is_playing() && !self.hints.was_asked())
+        self.comment.as_deref().filter(|_| !self.is_over() && !self.is_won() && !self.hints.was_asked())
     }
 
     /// Returns the reason why the goal is out of reach, once it's time to say so. The learner can still make moves.
@@ -274,7 +278,9 @@ impl TaskState {
             win: None,
             earned: vec![],
             earned_stars: 0,
-            mistakes: vec![],
+            mistakes: Mistakes::default(),
+            has_failed: false,
+            is_hasty: false,
             comment: None,
             ignored: None,
             hints: Hints::default(),
@@ -286,7 +292,8 @@ impl TaskState {
     pub(super) fn begin(&mut self, cx: &mut Context) -> Result {
         let mut run = prepare_setup(&cx.lesson, cx.step_index(), &cx.overrides)?;
         self.opening = play_opening(&cx.lesson, cx.step_index(), &mut run.timeline)?;
-        (self.made, self.queued, self.win, self.dead_end, self.mistakes) = Default::default();
+        (self.made, self.queued, self.win, self.dead_end) = Default::default();
+        (self.mistakes, self.has_failed, self.comment) = Default::default();
         self.is_unmodified = cx.overrides == Settings::default();
         if cx.runner.puzzle().is_some() {
             self.earned.clear();
@@ -302,11 +309,11 @@ impl TaskState {
     fn await_move(&mut self, cx: &mut Context, timeline: &Timeline) {
         if let Some(run) = &mut cx.run {
             run.wait_at(timeline.cursor());
-            self.mistakes.retain(|&mistake| run.watcher.shows_mistake(mistake));
         }
         let mut moves = available(timeline, &self.rules, self.last_move());
         add_labels(&mut moves, &self.rules, &bare_scene(&cx.lesson, cx.step_index(), timeline));
-        (self.turn, self.comment, self.ignored) = (Turn::Deciding(moves), None, None);
+        (self.turn, self.ignored) = (Turn::Deciding(moves), None);
+        self.mistakes.rewind(self.made.len());
         self.win.take_if(|win| !win.is_announced || timeline.cursor() < win.length);
         self.dead_end.take_if(|dead_end| self.made.len() <= dead_end.fatal_move);
         self.hints.move_to(self.position());
@@ -324,6 +331,8 @@ impl TaskState {
     fn make_queued_move(&mut self, cx: &mut Context, timeline: &Timeline) -> Result {
         let is_due = self.is_over() || is_at_decision(cx, timeline);
         let Some(queued) = self.queued.take_if(|_| is_due) else { return Ok(()) };
+        let unread = self.feedback().map(plain_text).or(self.comment.take());
+        self.comment = unread.filter(|_| self.is_hasty);
         if self.feedback().is_some() {
             self.play_on();
         }
@@ -388,6 +397,7 @@ impl TaskState {
         let before_move = self.made.pop().map(|(_, before)| before);
         let Some(length) = before_move.or_else(|| Some(run.undo_point(timeline)?.0)) else { return };
         let earlier = run.truncate(timeline, length);
+        self.comment = None;
         self.await_move(cx, &earlier);
         cx.commands.push(Command::Load(Box::new(earlier)));
         cx.show(Feedback::Announcement(tr!("Undone.").to_owned()));
@@ -416,17 +426,25 @@ impl TaskState {
             }
         }
         self.await_move(cx, timeline);
-        self.mistakes.extend(mistakes.first().filter(|_| goals.is_empty()));
-        if let Some(&(goal, mistake)) = self.mistakes.last().filter(|_| !self.awaits_result(timeline)) {
-            self.lose(cx.step().goals[goal].mistakes[mistake].feedback.clone(), cx);
+        let mistake = mistakes.first().filter(|_| goals.is_empty());
+        if let Some(&(goal, index)) = mistake {
+            self.mistakes.add(cx.step().goals[goal].mistakes[index].feedback.clone(), self.made.len());
+        }
+        // What a delivery does is on screen already, unlike the result of a request or a fault.
+        let is_delivery = self.last_move().is_some_and(|it| matches!(it.open.gesture, Gesture::Deliver(_)));
+        if self.mistakes.pending().is_some()
+            && !self.awaits_result(timeline)
+            && let Some(feedback) = self.mistakes.tell(self.made.len())
+        {
+            self.lose(feedback, cx);
         } else if self.moves().is_empty() {
             let text = describe_dead_end(false, missing_condition(cx, timeline), self.fatal_move());
             self.lose(vec![Inline::Text(text)], cx);
-        } else if self.last_move().is_some_and(|it| matches!(it.open.gesture, Gesture::Deliver(_)))
-            && let Some((goal, mistake)) = self.mistakes.pop_if(|last| mistakes.contains(last))
+        } else if mistake.is_some()
+            && is_delivery
+            && let Some(feedback) = self.mistakes.tell(self.made.len())
         {
-            // What a delivery does is on screen already, unlike the result of a request or a fault.
-            let text = plain_text(&cx.step().goals[goal].mistakes[mistake].feedback);
+            let text = plain_text(&feedback);
             cx.show(Feedback::Announcement(text.clone()));
             self.comment = Some(text);
         }
@@ -459,8 +477,8 @@ impl TaskState {
     /// Tells the learner about a dead end if it's time, or brings its explanation up to date.
     fn reveal_dead_end(&mut self, cx: &mut Context, timeline: &Timeline) {
         let (Turn::Deciding(moves), Some(fatal)) = (&self.turn, self.fatal_move()) else { return };
-        let explanation = match self.mistakes.last() {
-            Some(&(goal, mistake)) => plain_text(&cx.step().goals[goal].mistakes[mistake].feedback),
+        let explanation = match self.mistakes.pending() {
+            Some(feedback) => plain_text(feedback),
             None => describe_dead_end(true, missing_condition(cx, timeline), Some(fatal)),
         };
         let dead_end = DeadEnd { fatal_move: fatal.0, explanation };
@@ -475,11 +493,10 @@ impl TaskState {
     }
 
     fn lose(&mut self, feedback: Vec<Inline>, cx: &mut Context) {
-        if cx.runner.phase() == Phase::Solve {
+        if cx.runner.phase() == Phase::Solve && !std::mem::replace(&mut self.has_failed, true) {
             cx.runner.record_failure();
         }
         cx.show(Feedback::Verdict(plain_text(&feedback)));
-        self.mistakes.clear();
         self.turn = Turn::Lost(feedback, self.moves().to_vec());
     }
 }
@@ -513,7 +530,7 @@ impl Machine for TaskState {
             Input::Attempt(AttemptInput::Move(key)) => {
                 self.play_on();
                 let Some(chosen) = Move::find(self.moves(), &key) else { return Ok(()) };
-                self.queued = Some(chosen.open);
+                (self.queued, self.is_hasty) = (Some(chosen.open), self.is_playing());
                 cx.commands.extend((!is_at_decision(cx, timeline)).then_some(Command::Play));
                 self.make_queued_move(cx, timeline)?;
             }
@@ -546,7 +563,7 @@ impl Machine for TaskState {
             return Ok(());
         }
         self.play_on();
-        self.queued = Some(chosen);
+        (self.queued, self.is_hasty) = (Some(chosen), self.is_playing());
         let is_delivery =
             |number| timeline.event(number).is_some_and(|event| event.kind == EventKind::Delivered);
         self.has_skipped = (self.rules.waits.is_empty() || self.rules.flow.0 > 0)

@@ -194,11 +194,13 @@ fn old_violation_says_that_it_is_old() {
 }
 
 #[test]
-fn giving_up_on_a_held_text_is_a_near_miss() {
+fn a_held_text_that_arrives_after_ana_gave_up_earns_her_star() {
     let lesson = Arc::new(faultline_course::content::lesson("message-loss").unwrap().unwrap());
     let step = lesson.steps.iter().rposition(|step| step.playground.is_some()).unwrap();
     let mut driver = Driver::new(&lesson, step).unwrap();
     let script = ["tune retries to 0", "run until in flight Ana->Bo Message", "catch Ana->Bo Message"];
     driver.execute(script.iter().map(|&line| Command::Perform(line.to_owned())).collect()).unwrap();
-    assert!((0..300).any(|_| driver.tick(100.0).is_ok() && dares(&driver).near_miss().is_some()));
+    let script = ["run 7s", "deliver Ana->Bo Message"];
+    driver.execute(script.iter().map(|&line| Command::Perform(line.to_owned())).collect()).unwrap();
+    assert!(driver.player.runner().goal_cost("give-up").is_some());
 }

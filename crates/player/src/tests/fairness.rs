@@ -25,7 +25,39 @@ fn a_mistake_waits_for_the_messages_that_show_its_result() {
     assert_eq!((driver.player.feedback(), driver.conclusions.len()), (None, 0));
     make(&mut driver, "deliver Oslo->Rome Replicate");
     make(&mut driver, "deliver Rome->Oslo Replicate");
-    assert!(driver.player.feedback().is_some());
+    let feedback = driver.player.feedback().unwrap();
+    driver.send(AttemptInput::Undo).unwrap();
+    assert_eq!(driver.player.feedback(), None);
+    make(&mut driver, "deliver Rome->Oslo Replicate");
+    assert_eq!(driver.player.feedback(), Some(feedback));
+}
+
+#[test]
+fn feedback_outlasts_a_tap_that_came_before_it() {
+    let mut driver = attempt("caching", 2, "ask; ask");
+    let ask = driver.moves()[0].open;
+    (0..2).for_each(|_| driver.send(Touch::Use(ask)).unwrap());
+    driver.send(crate::Input::Seek).unwrap();
+    driver.play_out().unwrap();
+    assert_eq!(driver.moves_made().len(), 4);
+    assert!(driver.player.task().unwrap().comment().unwrap().starts_with("Every read hit"));
+}
+
+#[test]
+fn a_pool_is_one_limit() {
+    let driver = attempt("bitcoin", 3, "ana; bo");
+    let offer = driver.player.task().unwrap().offer();
+    let limits = offer.rules.unwrap().remaining_requests(&offer.spent, &offer.moves);
+    assert_eq!(limits, [("Lucky guesses × 1".to_owned(), false)]);
+}
+
+#[test]
+fn a_message_that_changes_nothing_gets_a_remark() {
+    let mut lesson = faultline_course::Lesson::clone(find("message-loss"));
+    lesson.labels.reasons.clear();
+    lesson.steps[6].labels = None;
+    let driver = Driver::attempting(&lesson.into(), 6, "timeout Bo\ndeliver Ana->Bo Attack").unwrap();
+    assert_eq!(driver.remarks, ["Too late: I’ve given up"]);
 }
 
 #[test]
@@ -41,7 +73,10 @@ fn the_move_that_feedback_suggests_is_accepted() {
     let mut driver = attempt("caching", 2, "ask; ask; ask");
     assert!(driver.player.feedback().is_some());
     let offer = driver.player.task().unwrap().offer();
-    assert_eq!(offer.rules.unwrap().remaining_requests(&offer.spent), [("Refresh × 3".to_owned(), false)]);
+    assert_eq!(
+        offer.rules.unwrap().remaining_requests(&offer.spent, &offer.moves),
+        [("Refresh × 3".to_owned(), false)]
+    );
     for key in ["score", "deliver Database->Cache Delete", "ask", "deliver App->Cache Set"] {
         make(&mut driver, key);
     }
@@ -69,7 +104,7 @@ fn a_cut_takes_the_message_that_waits_on_the_link() {
 #[test]
 fn only_its_button_crashes_a_machine() {
     let lesson = find("paxos");
-    let mut driver = Driver::new(&lesson, lesson.steps.len() - 1).unwrap();
+    let mut driver = Driver::new(lesson, lesson.steps.len() - 1).unwrap();
     let moves =
         lesson.steps.last().unwrap().rules().unwrap().legal_moves(driver.timeline.world(), &Spent::default());
     let node: NodeId = moves

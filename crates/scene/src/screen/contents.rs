@@ -105,7 +105,7 @@ pub(super) fn describe(
 /// Returns the latest entry and its status in words. A conversation lists every text, since its ticks have no captions.
 fn spoken(screen: &Screen) -> String {
     let words = |line: &Line| join(": ", &[&line.item, &line.status]);
-    if screen.app != App::Conversation || screen.lines.is_empty() {
+    if !matches!(screen.app, App::Conversation | App::List) || screen.lines.is_empty() {
         return words(screen.latest());
     }
     screen.lines.iter().map(words).filter(|text| !text.is_empty()).collect::<Vec<_>>().join("; ")

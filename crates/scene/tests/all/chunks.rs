@@ -6,14 +6,17 @@ use faultline_scene::{Feature, Gesture, Gremlin, Handle, Scene, Travel};
 
 use crate::{fixtures, phone};
 
+/// Returns the chunks that a changed pair of machines uses, apart from its layout.
 fn chunks_after(change: impl FnOnce(&mut Scene)) -> Vec<&'static str> {
     let (staging, mut scene) = fixtures::pair();
     change(&mut scene);
-    chunks_used_by(|| _ = staging.still(&scene, phone())).iter().map(|chunk| chunk.name()).collect()
+    let used = chunks_used_by(|| _ = staging.still(&scene, phone()));
+    assert_eq!(used[0], Feature::Patterns.chunk());
+    used[1..].iter().map(|chunk| chunk.name()).collect()
 }
 
 #[test]
-fn a_plain_stage_needs_no_chunk() {
+fn a_plain_stage_needs_only_its_layout() {
     assert!(chunks_after(|_| {}).is_empty());
 }
 

@@ -457,7 +457,7 @@ fn a_changed_value_replaces_only_its_own_marks() {
     let (old, new) = (card("1"), card("2"));
     let changed = new.kept_marks(&old).into_iter().enumerate().filter(|(_, kept)| kept.is_none());
     let markup: String = changed.map(|(index, _)| new.markup(index..index + 1, Some(&old))).collect();
-    assert!(markup.ends_with(">2</text>") && markup.matches("<text").count() == 1, "{markup}");
+    assert!(markup.ends_with(">2\u{200b}</text>") && markup.matches("<text").count() == 1, "{markup}");
     assert!(new.kept_marks(&new).into_iter().eq((0..new.marks.len()).map(Some)));
 }
 

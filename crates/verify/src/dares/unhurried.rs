@@ -10,8 +10,10 @@ use faultline_player::pacing::{Pacing, Playhead};
 use super::{LINGER_SECONDS, Play};
 use crate::{LessonCheck, Report, step_subject};
 
-/// The screen time between two moves. A dare has to be winnable with each of these.
-const GAPS_MS: [f64; 2] = [3_000.0, 3_500.0];
+/// The least screen time between two moves.
+const GAP_MS: f64 = 3_000.0;
+/// The screen time by which every move comes late. A dare has to be winnable with each of these.
+const DELAYS_MS: [f64; 2] = [0.0, 500.0];
 /// The screen time that the learner takes to react to the result of their own request, which doesn't come again.
 const REACTION_MS: f64 = 2_000.0;
 const FRAME_MS: f64 = 50.0;
@@ -25,8 +27,8 @@ pub(crate) fn check_pace(lesson: &Lesson, index: usize, report: &mut Report) {
     for dare in &lesson.steps[index].goals {
         let (turns, ending) = turns(&dare.solution, start.playground);
         let wins_with = |slow_motion: u8| {
-            GAPS_MS.into_iter().all(|gap_ms| {
-                Learner { dare, ending: &ending, pacing: &pacing, slow_motion, gap_ms }.wins(
+            DELAYS_MS.into_iter().all(|delay_ms| {
+                Learner { dare, ending: &ending, pacing: &pacing, slow_motion, delay_ms }.wins(
                     start.clone(),
                     None,
                     &turns,
@@ -83,7 +85,7 @@ struct Learner<'a> {
     ending: &'a [&'a str],
     pacing: &'a Pacing,
     slow_motion: u8,
-    gap_ms: f64,
+    delay_ms: f64,
 }
 
 impl Learner<'_> {
@@ -111,13 +113,14 @@ impl Learner<'_> {
         // Missing a message costs nothing but another request.
         let must_react =
             previous.has_verb(&["invoke"]) && turn.awaits_event() && !turn.has_verb(&["catch", "drop"]);
-        let (mut elapsed_ms, mut ready_ms) = (0.0, self.gap_ms);
+        let reaction_ms = if must_react { REACTION_MS } else { self.delay_ms };
+        let (mut elapsed_ms, mut ready_ms) = (0.0, GAP_MS + self.delay_ms);
         while elapsed_ms < ready_ms {
             elapsed_ms += FRAME_MS;
             let Some(advance) = playhead.tick(self.pacing, &play.timeline, FRAME_MS) else { break };
             play.run_to(Time(advance.time_us as u64));
-            if must_react && play.now() < cued.now() {
-                ready_ms = ready_ms.max(elapsed_ms + REACTION_MS);
+            if reaction_ms > 0.0 && play.now() < cued.now() {
+                ready_ms = ready_ms.max(elapsed_ms + reaction_ms);
             }
         }
         if play.now() <= cued.now() {

@@ -5,12 +5,11 @@ use std::sync::Arc;
 use faultline_course::Lesson;
 use faultline_model::{Conditions, Rng};
 use faultline_player::activity::TaskState;
-use faultline_player::futile::futility;
 use faultline_player::moves::{Move, move_keys, winning_frame};
 use faultline_player::rehearsal::Driver;
 use faultline_player::task::Adviser;
 use faultline_player::{Input, Touch};
-use faultline_scene::{Gesture, Handle};
+use faultline_scene::Handle;
 use faultline_sim::{Action, AnyWorld, Event, EventKind};
 
 use super::{FRAME_MS, MAX_FRAMES, MAX_TAPS, Result, check_handles, choose, rng_for};
@@ -188,13 +187,6 @@ impl Play<'_> {
         let shows = |goal| winning_frame(goal, timeline, run.start()) == Some(timeline.cursor());
         if has_won && !runner.current_step().is_some_and(|step| step.goals.iter().any(shows)) {
             return Err("the win is announced on a frame that doesn't show it".into());
-        }
-        let could_matter = |it: &Move| {
-            matches!(it.open.gesture, Gesture::Deliver(_))
-                && futility(it.open.gesture, timeline.world()).is_none()
-        };
-        if self.task()?.feedback().is_some() && self.task()?.next_moves().iter().any(could_matter) {
-            return Err("the attempt fails while a message still waits".into());
         }
         self.announced = announced;
         Ok(())

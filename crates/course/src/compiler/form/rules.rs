@@ -58,6 +58,9 @@ pub(in crate::compiler) struct RequestForm {
     pub follows: Option<SpannedText>,
     /// The maximum number of uses. Defaults to 1 in a task, and to no limit in a playground.
     pub times: Option<u8>,
+    /// A name such as "Retries". The requests that have it share their `times`.
+    #[serde(default)]
+    pub pool: String,
     /// A condition for offering the request.
     pub when: Option<faultline_sim::Predicate>,
     /// The time that passes before the request is made, in a task.
