@@ -41,6 +41,9 @@ pub struct Labels {
     /// Whether playback at a constant speed hurries through stretches in which nothing visible happens.
     #[serde(skip)]
     pub skips_quiet_time: bool,
+    /// Whether playback slows down for messages that would be too fast to catch.
+    #[serde(skip)]
+    pub slows_for_catches: bool,
 }
 
 /// The placeholder for a message's payload.

@@ -415,7 +415,11 @@ impl Lesson {
         let playground = self.steps.get(step).and_then(|step| step.playground.as_ref());
         let keeps_envelopes = playground.is_some_and(|it| !it.dots);
         let skips_quiet_time = playground.is_some_and(|it| !it.dots && !it.steady);
-        Labels { per_second, keeps_envelopes, skips_quiet_time, ..labels.clone() }
+        // The sandbox's Drop tool slows playback by itself.
+        let can_catch =
+            playground.is_some_and(|it| it.rules.budget.iter().any(|(fault, _)| *fault == FaultMove::Catch));
+        let slows_for_catches = can_catch && keeps_envelopes && !self.casting.has_tools;
+        Labels { per_second, keeps_envelopes, skips_quiet_time, slows_for_catches, ..labels.clone() }
     }
 
     /// Returns the casting for `step`, including the display options from its labels.

@@ -120,7 +120,8 @@ impl Context {
         let step = self.step();
         let is_slider = matches!(id, RunId::Dial(_)) && step.dial.as_ref().is_some_and(|dial| !dial.buttons);
         let mode = if is_slider { PlaybackMode::Slider } else { PlaybackMode::Single };
-        let pacing = Pacing::new(mode, &timeline, outcome, &self.lesson.labels_at(self.step_index()));
+        let mut pacing = Pacing::new(mode, &timeline, outcome, &self.lesson.labels_at(self.step_index()));
+        pacing.labels.slows_for_catches &= id == RunId::Attempt;
         let mut playback = Playback::new(id, &timeline, notes, step, pacing);
         let (is_scripted, is_answer) = match id {
             RunId::Main => (step.has_script(), step.has_prediction()),

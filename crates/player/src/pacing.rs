@@ -48,6 +48,8 @@ const MAX_QUIET_EVENTS: u32 = 32;
 const MAX_FOLLOWED_MESSAGES: usize = 80;
 /// The shortest segment while more than [`MAX_FOLLOWED_MESSAGES`] are in flight.
 const BUSY_SEGMENT_MS: f64 = 250.0;
+/// The largest factor by which a playground slows down for a message that can be caught.
+const MAX_CATCHING_FACTOR: f64 = 2.0;
 /// The screen time for which slow motion lasts.
 const SLOW_MOTION_MS: f64 = 4_500.0;
 /// The last part of that time, in which playback returns to its normal speed.
@@ -148,7 +150,10 @@ impl Playhead {
         }
         let is_first = self.segment.is_none();
         if is_first {
-            let segment = pacing.segment(timeline, &Lookahead::new(timeline), self.position)?;
+            let mut segment = pacing.segment(timeline, &Lookahead::new(timeline), self.position)?;
+            if !self.is_slowed() {
+                segment.screen_ms *= pacing.catching_factor(timeline.world());
+            }
             self.position.pass(&segment, timeline.cursor());
             (self.segment, self.elapsed_ms) = (Some(segment), 0.0);
         }
@@ -327,6 +332,15 @@ impl Pacing {
             }
         }
         None
+    }
+
+    /// Returns the factor on the screen time that gives the learner a fair chance to catch the fastest message.
+    fn catching_factor(&self, world: &dyn AnyWorld) -> f64 {
+        let Some(per_second) = self.labels.per_second.filter(|_| self.labels.slows_for_catches) else {
+            return 1.0;
+        };
+        let flight_ms = self.min_latency_us(&world.in_flight()).map(|us| us * 1e3 / per_second.0 as f64);
+        flight_ms.map_or(1.0, |ms| (MESSAGE_MS / ms).clamp(1.0, MAX_CATCHING_FACTOR))
     }
 
     /// Returns the time at which a playground next changes visibly, if nothing is moving until then.

@@ -27,7 +27,7 @@ const GUIDED_ANNOUNCE_INTERVAL_MS: f64 = 900.0;
 /// The speed factor while the learner aims at a message, by hovering over it or with the Drop tool.
 const AIMING_SPEED_FACTOR: f64 = 0.2;
 /// The speed factor while a keyboard user could catch a message, which takes several key presses.
-const KEYBOARD_SPEED_FACTOR: f64 = 0.25;
+const KEYBOARD_SPEED_FACTOR: f64 = 0.33;
 /// Limits the hover slowdown, since the pointer may be there by accident.
 const MAX_HOVER_MS: f64 = 2_500.0;
 

@@ -135,3 +135,11 @@ fn slow_motion_follows_a_move_and_changes_only_the_screen_time() {
     let (normal, slow) = (digest_and_frames(0), digest_and_frames(4));
     assert!(normal.0 == slow.0 && normal.1 < slow.1, "{normal:?} {slow:?}");
 }
+
+#[test]
+fn a_message_that_can_be_caught_stays_on_screen() {
+    let mut driver = Driver::new(find("message-loss"), 7).unwrap();
+    let is_ack_moving = |driver: &Driver| driver.scene().messages.iter().any(|it| it.is_reply);
+    let frames = (0..80).filter(|_| driver.tick(50.0).is_ok() && is_ack_moving(&driver)).count();
+    assert!(frames * 50 >= 1_500, "its latency is 900 ms, and it took {frames} frames");
+}

@@ -76,6 +76,7 @@ rules! {
     QUERY_SUCCESSOR = "query-successor", "has a dirty version, so it asks its successor which version it has",
         "violates CRAQ §2.3";
     DEFER_READ = "defer-read", "has a dirty version, so it leaves the client to retry", "3FS Design Notes";
+    READ_REPORTED = "read-reported", "replies with the version that it was told is committed", "CRAQ §2.3";
 }
 
 choice! {

@@ -42,7 +42,7 @@ rules:
     - { id: local, text: "If nothing is dirty, answer at once", cites: [read-committed], safety: true }
     - id: dirty
       text: If a version is dirty, _
-      cites: [read-dirty, read-clean, query-tail, query-successor, defer-read]
+      cites: [read-dirty, read-clean, query-tail, query-successor, read-reported, defer-read]
       safety: true
       unless: { reads: tail }
       knob: reads

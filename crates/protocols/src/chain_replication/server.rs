@@ -4,8 +4,8 @@ use faultline_model::prelude::*;
 
 use super::{
     COMMIT, CONFIRM_EARLY, Ctx, DEFER_READ, FORWARD, FORWARD_DUPLICATE, IGNORE, MARK_CLEAN, Msg, PONG,
-    QUERY_SUCCESSOR, QUERY_TAIL, READ_CLEAN, READ_COMMITTED, READ_DIRTY, RECONFIGURE, REPORT_VERSION, RESEND,
-    ReadMode, ReplyFrom, Update,
+    QUERY_SUCCESSOR, QUERY_TAIL, READ_CLEAN, READ_COMMITTED, READ_DIRTY, READ_REPORTED, RECONFIGURE,
+    REPORT_VERSION, RESEND, ReadMode, ReplyFrom, Update,
 };
 
 /// The state of a server in the chain.
@@ -56,7 +56,7 @@ impl Server {
             }
             Msg::VersionReply(client, op, key, seq) => {
                 let version = self.version_at(&key, seq.max(self.committed));
-                cx.send_because(READ_COMMITTED, client, Msg::Reply(op, version));
+                cx.send_because(READ_REPORTED, client, Msg::Reply(op, version));
             }
             Msg::Ping(chain) => {
                 cx.send_because(PONG, from, Msg::Pong);

@@ -1,0 +1,33 @@
+// The page's part in honoring a move: limits, slow motion, focus and the place of Skip.
+import { expect, test } from '../pages/fixtures';
+
+test('a failed attempt shows its limits, and Reset returns the focus to the stage', async ({ page, player }) => {
+  await page.goto('lesson/caching/?step=2');
+  await player.ready();
+  for (let tap = 0; tap < 3; tap++) {
+    await player.handle('Refresh').click();
+    await player.finishRun();
+  }
+  await expect(player.lesson).toContainText('Not quite');
+  await expect(player.lesson).toContainText('Refresh × 3');
+  await expect(player.handle('Goal!')).toBeVisible();
+  await player.primaryButton.press('Enter');
+  await expect(player.stage.locator(':focus')).toHaveCount(1);
+});
+
+test('a switch is announced in its own words, and slow motion follows it', async ({ page, player }) => {
+  await page.goto('lesson/paxos/?step=8');
+  await player.ready();
+  await player.lesson.getByText('Broken', { exact: true }).click();
+  await expect(player.liveRegion).toContainText('Promises are: Broken');
+  await expect(player.stage.getByText('Slow motion')).toBeVisible();
+  await expect(player.stage.getByText('Slow motion')).toBeHidden();
+});
+
+test('Skip never appears where the main button was', async ({ page, player }) => {
+  await player.openLesson('raft-elections');
+  const main = (await player.primaryButton.boundingBox())!;
+  await page.goto('lesson/message-loss/?step=2');
+  await player.ready();
+  expect((await player.lessonButton('Skip').boundingBox())!.x).toBeGreaterThanOrEqual(main.x + main.width);
+});
