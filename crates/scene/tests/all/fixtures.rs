@@ -13,6 +13,7 @@ pub fn node(id: u16, group: &'static str, name: &str, body: Body, status: &str, 
     Node {
         id: NodeId(id),
         key: name.to_owned(),
+        spoken_name: name.to_owned(),
         group,
         is_client: group == "client",
         name: name.to_owned(),
