@@ -102,7 +102,9 @@ fn dropped_messages(
     run: &Playback,
     timeline: &Timeline,
 ) -> Vec<(InFlightMessage, f64, Loss)> {
-    let dropped = timeline.dropped_since(run.start());
+    // A quiz question's setup is the situation that it asks about.
+    let is_quiz = matches!(run.id, RunId::QuizOpening | RunId::Quiz);
+    let dropped = timeline.dropped_since(if is_quiz { 0 } else { run.start() });
     if dropped.is_empty() {
         return vec![];
     }

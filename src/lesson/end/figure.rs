@@ -21,7 +21,7 @@ pub fn of_lesson(lesson: &Lesson) -> Option<View> {
 
 /// Renders the summary's code or rules, if the question has them in place of a picture. They may give the answer away.
 pub fn excerpt(lesson: &Lesson, question: &Question) -> Option<View> {
-    if !question.shows_code || question.proof().is_some() || question.picture.is_some() {
+    if !question.shows_code || question.shown_run().is_some() || question.picture.is_some() {
         return None;
     }
     match lesson.recap.code.as_str() {

@@ -106,7 +106,7 @@ fn ask(
     });
     let lesson = player.lesson();
     let is_last = index + 1 == lesson.quiz.len();
-    let (label, rules) = match question.proof() {
+    let (label, rules) = match question.shown_run() {
         Some(run) => (tr!("Rules"), rule_card::lit(player, lesson.fullest_card(&run.settings))),
         None => (tr!("From the summary"), figure::excerpt(&lesson, question)),
     };

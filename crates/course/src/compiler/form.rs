@@ -418,6 +418,9 @@ pub(super) struct QuizForm {
     /// Whether to show the summary's code, or its rule card if it has none, if the right answer has no `belief`.
     #[serde(default)]
     pub code: bool,
+    /// Whether the right answer's `belief` is only checked, because its picture would mislead or give the answer away.
+    #[serde(default, rename = "text-only")]
+    pub text_only: bool,
     /// A run whose last frame is shown, if the right answer has no `belief`.
     pub picture: Option<TrialForm>,
     /// The way to draw the picture and the run of the right answer, where it differs from the front matter.

@@ -514,6 +514,7 @@ impl BlockContext<'_> {
             before: form.before.map(|script| self.script(script)).unwrap_or_default(),
             assumes: form.assumes.0,
             shows_code: form.code,
+            is_text_only: form.text_only,
             picture: form.picture.map(|trial| self.trial(trial)),
         }
     }

@@ -70,6 +70,8 @@ pub struct Question {
     /// Whether the summary's code is shown with a question that has no run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shows_code: bool,
+    /// Whether the run of the correct answer stays off the stage.
+    pub is_text_only: bool,
     /// The run whose last frame is shown with a question that has no other run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<Trial>,
@@ -94,7 +96,7 @@ impl Lesson {
     /// `None` if there is no such run. The run builds on the front matter, and on none of the steps.
     pub fn with_quiz_run(&self, question: usize, index: usize) -> Option<Lesson> {
         let question = self.quiz.get(question)?;
-        let Trial { settings, script } = question.proof()?.clone();
+        let Trial { settings, script } = question.shown_run()?.clone();
         self.with_quiz_stage(question, Stage { settings, before: question.before.clone(), script }, index)
     }
 
@@ -121,6 +123,11 @@ impl Question {
     /// Returns the run of the correct answer, if it has one.
     pub fn proof(&self) -> Option<&Trial> {
         self.options.iter().find(|option| option.correct)?.belief.as_ref()
+    }
+
+    /// Returns the run that is drawn beside the question, if any.
+    pub fn shown_run(&self) -> Option<&Trial> {
+        self.proof().filter(|_| !self.is_text_only)
     }
 
     /// Returns the runs of the question's answers and of its picture.

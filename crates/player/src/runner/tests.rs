@@ -83,6 +83,7 @@ fn lesson() -> Lesson {
         before: String::new(),
         assumes: vec![],
         shows_code: false,
+        is_text_only: false,
         kind: QuestionKind::Prediction,
         question: text("And now?"),
         options: vec![choice("yes", true), choice("no", false)],

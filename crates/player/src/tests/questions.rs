@@ -80,7 +80,7 @@ fn every_quiz_run_waits_at_its_opening_scene_and_plays_after_the_answer() {
     for lesson in COURSE.iter() {
         let mut driver = open(&lesson.slug, 0);
         driver.player.cx.runner.open_screen(Screen::End);
-        for index in (0..lesson.quiz.len()).filter(|index| lesson.quiz[*index].proof().is_some()) {
+        for index in (0..lesson.quiz.len()).filter(|index| lesson.quiz[*index].shown_run().is_some()) {
             let name = format!("{}, question {}", lesson.slug, index + 1);
             driver.send(QuestionInput::ShowQuizRun(index)).unwrap();
             let opening = driver.timeline.cursor();
