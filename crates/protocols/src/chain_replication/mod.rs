@@ -66,7 +66,7 @@ rules! {
     RECONFIGURE = "reconfigure", "adopts the new chain configuration", "Chain Replication §3.2";
     RESEND = "resend", "has a new position in the chain and resends its unacknowledged updates",
         "Chain Replication §3.2.3";
-    IGNORE = "ignore", "ignores the event because it is stale or meant for another role",
+    IGNORE = "ignore", "ignores this because it isn't waiting for it",
         "Chain Replication §3.2";
     REPORT_CHAIN = "report-chain", "replies with the current chain", "Chain Replication §3.2";
     RESEND_REQUEST = "resend-request", "resends the requests that the old chain may have lost",

@@ -62,7 +62,7 @@ rules! {
     SEAL = "seal", "sends the copy and accepts no more mutations under the current lease", "after GFS §4.5";
     STORE_CLONE = "store-clone", "stores the new replica and tells the master", "GFS §4.3";
     CLONE_TIMEOUT = "clone-timeout", "gives up on a clone that hasn't finished", "GFS §4.3";
-    IGNORE = "ignore", "ignores the event because it is stale or meant for another role", "GFS §3.1";
+    IGNORE = "ignore", "ignores this because it isn't waiting for it", "GFS §3.1";
 }
 
 /// The largest initial size of the file, in chunks.

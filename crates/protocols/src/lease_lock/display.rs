@@ -5,8 +5,8 @@ use faultline_model::{EntryState, ScreenEntry};
 
 use super::properties::clients;
 use super::{
-    ACCEPT_WRITE, Client, EXPIRE, FENCE, GRANT, Knobs, LOCK_HELD, LeaseLock, Msg, Op, REQUEST_LOCK, Reject,
-    Ret, Timer, UNFENCED, Write, figure, whole_seconds,
+    ACCEPT_WRITE, Client, DUPLICATE_WRITE, EXPIRE, FENCE, GRANT, Knobs, LOCK_HELD, LeaseLock, Msg, Op,
+    REQUEST_LOCK, Reject, Ret, Timer, UNFENCED, Write, figure, whole_seconds,
 };
 
 #[derive(Clone, Debug, Default)]
@@ -214,6 +214,9 @@ fn reason(node: &LeaseLock, _: &DisplayState, step: &Transition<'_, LeaseLock>) 
             Reason::new(tr!("It was free, so {client} gets it", client = step.cx.cast().name(client)))
         }
         (_, EXPIRE, _) => Reason::new(tr!("The lease ran out")).brief(tr!("Expired")),
+        (_, DUPLICATE_WRITE, _) => {
+            Reason::new(tr!("I already have this write, or a later one")).brief(tr!("Already stored"))
+        }
         (LeaseLock::Storage(storage), rule @ (FENCE | ACCEPT_WRITE | UNFENCED), Trigger::Message(_, msg)) => {
             let (token, highest) = (LeaseLock::epoch(msg)?, storage.highest_token);
             let now = whole_seconds(step.cx.time_of_day());

@@ -50,7 +50,7 @@ rules! {
     REPLY = "reply", "replies immediately because it doesn't need to wait for a backup",
         "Scales et al. 2010 §2.3";
     REDIRECT = "redirect", "switches to the server that went live", "Scales et al. 2010 §3.1";
-    IGNORE = "ignore", "ignores the event because it is stale or meant for another role",
+    IGNORE = "ignore", "ignores this because it isn't waiting for it",
         "Scales et al. 2010 §2.1";
     SUSPECT_BACKUP = "suspect-backup", "hears no heartbeats from the backup", "Scales et al. 2010 §2.3";
     SUSPECT_PRIMARY = "suspect-primary", "hears no heartbeats from the primary", "Scales et al. 2010 §2.3";

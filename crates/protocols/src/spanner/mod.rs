@@ -68,7 +68,7 @@ rules! {
     STEP_DOWN = "step-down", "steps down because it can’t renew its lease", "Spanner §4.1.1";
     REDIRECT = "redirect", "points the client to the shard’s leader", "Spanner §2.1";
     FOLLOW = "follow", "notes which replica leads the shard", "Spanner §2.1";
-    IGNORE = "ignore", "ignores the event because it is stale or meant for another role", "Spanner §4.1";
+    IGNORE = "ignore", "ignores this because it isn't waiting for it", "Spanner §4.1";
 }
 
 choice! {

@@ -64,7 +64,7 @@ rules! {
     FAIL_JOB = "fail-job", "fails the job because retrying hasn't helped", "Spark, spark.task.maxFailures";
     CHECKPOINT = "checkpoint", "writes the checkpoint to disk", "Spark §5.4";
     CHECKPOINTED = "checkpointed", "records that the partition is checkpointed", "Spark §5.4";
-    IGNORE = "ignore", "ignores the event because it is stale or meant for another role", "Spark §5.1";
+    IGNORE = "ignore", "ignores this because it isn't waiting for it", "Spark §5.1";
 }
 
 params! {

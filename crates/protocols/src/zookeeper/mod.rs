@@ -79,7 +79,7 @@ rules! {
     WATCH_QUEUE = "watch-queue", "watches a znode that is ahead of its own", "ZooKeeper §2.4";
     ACQUIRE = "acquire", "holds the lock because its znode has the lowest number", "ZooKeeper §2.4";
     RELEASE = "release", "deletes its znode to release the lock", "ZooKeeper §2.4";
-    IGNORE = "ignore", "ignores the event because it is stale or meant for another role", "Zab";
+    IGNORE = "ignore", "ignores this because it isn't waiting for it", "Zab";
 }
 
 choice! {
