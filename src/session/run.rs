@@ -182,7 +182,7 @@ impl CurrentRun {
     fn spoken_event(self, stale: Option<&Narration>) -> String {
         let narration = match &self.view().because {
             _ if self.publisher.shows_details.get() => self.narrate(self.cursor()),
-            Some(own) if Some(own) != stale => return self.names().in_text(&own.text),
+            Some(own) if Some(own) != stale => return self.names().in_narration(&own.text),
             _ if self.cursor() > self.publisher.start_cursor.get() => self.narrate(self.cursor()),
             _ => None,
         };

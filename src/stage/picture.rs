@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_scene::{Frame, Gesture, Layout, Px, Scene, frame};
+use faultline_scene::{Banner, Frame, Gesture, Layout, Px, Scene, frame};
 use faultline_sim::WorldView;
 use leptos::svg::G;
 use web_sys::Element;
@@ -155,6 +155,9 @@ fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
         }
         has_disabled
     });
+    let outcome = Memo::new(move |last: Option<&OutcomeText>| {
+        OutcomeText::after(last, stage.scene.get().banner.as_ref().map(Banner::label).unwrap_or_default())
+    });
     effect(move |_| {
         rebuilt.track();
         let field = stage.field.get()?;
@@ -183,13 +186,32 @@ fn mark_targets(stage: StageContext, rebuilt: RwSignal<()>) {
         update_tab_stop(&field);
         // A status is a live region by default, but a running count would flood screen readers.
         let (banner, element) = (scene.banner.as_ref()?, field.query_selector("svg [role=status]").ok()??);
-        if banner.is_final {
+        // The sandbox's caption announces its outcomes.
+        if banner.is_final || outcome.read().is_reworded && !scene.has_tools {
             element.remove_attribute("aria-live").ok()
         } else {
             set(&element, "aria-live", "off");
             None
         }
     });
+}
+
+/// The text of the outcome banner.
+#[derive(Clone, PartialEq)]
+struct OutcomeText {
+    text: String,
+    /// Whether more than its numbers changed when it appeared.
+    is_reworded: bool,
+}
+
+impl OutcomeText {
+    fn after(last: Option<&OutcomeText>, text: String) -> OutcomeText {
+        let letters = |text: &str| text.replace(|it: char| !it.is_ascii_alphabetic(), "");
+        match last {
+            Some(last) if last.text == text => last.clone(),
+            _ => OutcomeText { is_reworded: last.is_none_or(|it| letters(&it.text) != letters(&text)), text },
+        }
+    }
 }
 
 /// Returns `target` and the messages that it covers: those of its kind, or those on its link.

@@ -227,7 +227,8 @@ impl Sprite {
         } else if item.origin.is_some() && is_jump {
             self.lag = Point { x: self.lag.x + old.at.x - item.at.x, y: self.lag.y + old.at.y - item.at.y };
         }
-        if old.marks != item.marks || old.class != item.class || old.label != item.label {
+        let is_reworded = old.label != item.label || old.description != item.description;
+        if old.marks != item.marks || old.class != item.class || is_reworded {
             self.write(item, Some(old));
             self.item = item.clone();
         } else {
@@ -252,6 +253,9 @@ impl Sprite {
                 "aria-label",
                 &if item.key == Key::Banner { tr!("Outcome").to_owned() } else { item.accessible_name() },
             );
+        }
+        if item.description != old.map_or("", |old| &old.description) {
+            set(&self.inner, "aria-description", &item.description);
         }
         if old.is_none_or(|old| old.marks != item.marks) {
             self.write_marks(

@@ -163,6 +163,8 @@ pub struct Item {
     pub marks: Vec<Mark>,
     /// The accessible name, or empty for a decoration.
     pub label: String,
+    /// The state of a link, and the effect of activating it, for assistive technology. Empty for other items.
+    pub description: String,
     /// Whether the item must not overlap other solid items. Wires and dots aren't solid.
     pub is_solid: bool,
     /// The first text that had to be shortened or left out.
@@ -193,6 +195,7 @@ impl Item {
             class,
             marks: pen.marks,
             label,
+            description: String::new(),
             is_solid: true,
             clipped: pen.clipped,
         }
@@ -503,7 +506,10 @@ impl Frame {
             }
             for (side, (from, to)) in [(a, b), (b, a)].into_iter().enumerate() {
                 if link.exists[side] && (scene.has_tools || scene.has_menus || link.tappable) {
-                    buttons.extend(link_button(layout, scene, cards, from, to));
+                    let button = link_button(layout, scene, cards, from, to);
+                    buttons.extend(
+                        button.map(|it| Item { description: describe_link(scene, link, side), ..it }),
+                    );
                 }
             }
         }
@@ -773,6 +779,19 @@ fn draw_wire(
         }
     }
     pen
+}
+
+/// Returns the faults of one `side` of a link, and what a tap on it does.
+fn describe_link(scene: &Scene, link: &Link, side: usize) -> String {
+    let [a, b] = link.ends;
+    let effect =
+        match buttons::find(scene, &[Gesture::Cut(a, b), Gesture::Reconnect(a, b)]).map(|it| it.gesture) {
+            Some(Gesture::Cut(..)) => tr!("Activate to cut it"),
+            Some(_) => tr!("Activate to reconnect it"),
+            None => "",
+        };
+    let state = if link.cut[side] { tr!("The link is cut") } else { "" };
+    crate::describe::join(". ", &[state, &link.faults, effect])
 }
 
 /// Returns the button for a link. It covers that direction's own arc, or the sender's half of a shared wire.

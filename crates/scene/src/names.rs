@@ -67,6 +67,12 @@ impl Names {
         };
         text.split_inclusive(is_separator).flat_map(replace).collect()
     }
+
+    /// Like [`Names::in_text`], for a sentence about an event, whose first word is never ambiguous: "A crashes."
+    pub fn in_narration(&self, sentence: &str) -> String {
+        let (subject, rest) = sentence.split_at(sentence.find(' ').unwrap_or(0));
+        [self.of(subject), &self.in_text(rest)].concat()
+    }
 }
 
 #[cfg(test)]
@@ -79,6 +85,7 @@ mod tests {
         let names = Names(pairs.map(|(id, name)| (id.to_owned(), name.to_owned())).to_vec());
         assert_eq!(names.in_text("A read by C10 missed C1’s write"), "A read by C10 missed Ana’s write");
         assert_eq!(names.in_text("cut C1->db-1"), "cut Ana->East");
+        assert_eq!(names.in_narration("A receives “A1” from C1."), "Worker A receives “A1” from Ana.");
         assert_eq!((names.of("A"), names.of("B")), ("Worker A", "B"));
     }
 }

@@ -5,6 +5,7 @@ use std::cell::RefCell;
 use faultline_model::MsgId;
 use faultline_player::Input;
 use faultline_scene::Gesture;
+use faultline_sim::{EventKind, Timeline};
 
 use super::{Playback, Speed, use_playback};
 use crate::session::{Selection, StageSetup, Target, use_selection, use_stage_setup};
@@ -142,10 +143,26 @@ impl Clock {
             playback.pause();
         }
         let narration = playback.run.view().because.clone();
-        if self.since_announcement_ms >= GUIDED_ANNOUNCE_INTERVAL_MS && narration != old_narration {
+        let Some(news) = narration.filter(|it| Some(it) != old_narration.as_ref()) else { return };
+        // What follows a fault makes no sense without it, so it's never left out or replaced.
+        let is_fault = playback.run.with_timeline(is_at_fault) == Some(true);
+        if is_fault || self.since_announcement_ms >= GUIDED_ANNOUNCE_INTERVAL_MS {
             self.since_announcement_ms = 0.0;
-            let Some(sentence) = narration.map(|narration| narration.text) else { return };
-            announce_narration(playback.run.names().in_text(&sentence));
+            let sentence = playback.run.names().in_narration(&news.text);
+            if is_fault { announce(sentence) } else { announce_narration(sentence) }
         }
     }
+}
+
+/// Returns `true` if the event at the cursor breaks something, or undoes that.
+fn is_at_fault(timeline: &Timeline) -> bool {
+    use EventKind::{
+        Crashed, HealedAll, Killed, Lost, Partitioned, Paused, Restarted, RestartedEmpty, Resumed,
+    };
+    let cursor = timeline.cursor();
+    timeline.event(cursor).is_some_and(|event| match event.kind {
+        Lost(_) => timeline.action_at(cursor).is_some(),
+        Crashed | Killed | Restarted | RestartedEmpty | Paused | Resumed | Partitioned | HealedAll => true,
+        _ => false,
+    })
 }
