@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use faultline_course::{Lesson, Settings, Step, plain_text};
+use faultline_model::NodeId;
 use faultline_sim::Timeline;
 
 use crate::pacing::{Pacing, PlaybackMode};
 use crate::prepare::{PreparedRun, prepare_attempt, prepare_step};
 use crate::reservations::Reservations;
 use crate::runner::{LessonRunner, Phase};
+use crate::staging::bare_scene;
 use crate::{Command, Feedback, Playback, PlottedRun, Result, RunId, Transport};
 
 /// The target for the screen time from the learner's answer or tap to its outcome, including the notes.
@@ -83,6 +85,12 @@ impl Context {
     /// Returns `true` if an attempt can earn the step's goals.
     pub fn counts_goals(&self) -> bool {
         self.runner.phase() >= Phase::Solve
+    }
+
+    /// Returns a node's name on the stage, or its name in the cast if it's hidden.
+    pub fn name_of(&self, node: NodeId, timeline: &Timeline) -> String {
+        let scene = bare_scene(&self.lesson, self.step_index(), timeline);
+        scene.node(node).map_or(timeline.world().cast().name(node), |it| &it.name).to_owned()
     }
 
     pub fn show(&mut self, feedback: Feedback) {

@@ -4,10 +4,9 @@ use faultline_course::moves::timers;
 use faultline_i18n::{tr, translate};
 use faultline_model::NodeId;
 use faultline_scene::Gesture;
-use faultline_sim::{Action, AnyWorld, Decision, Event, EventKind, Loss, Timeline};
+use faultline_sim::{Action, AnyWorld, Decision, Event, EventKind, Loss, PendingMessage, Timeline};
 
 use crate::context::Context;
-use crate::staging::bare_scene;
 
 /// The reason why a delivery has no effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,7 +46,10 @@ pub(crate) fn futility(gesture: Gesture, world: &dyn AnyWorld) -> Option<(Event,
     let state = |world: &dyn AnyWorld| {
         (world.node_state(node), world.node(node).map(|it| (it.status, it.pending_writes)), timers(world))
     };
-    let has_sent = system.pending_messages().len() >= world.as_system()?.pending_messages().len();
+    // A reply to a machine that is down tells nobody anything.
+    let earlier = world.as_system()?.pending_messages();
+    let is_heard = |it: &PendingMessage| system.is_up(it.to) && earlier.iter().all(|old| old.id != it.id);
+    let has_sent = system.pending_messages().iter().any(is_heard);
     if event.kind != EventKind::Delivered || has_sent || state(world) != state(&*after) {
         return None;
     }
@@ -68,6 +70,5 @@ pub(crate) fn remark(gesture: Gesture, cx: &Context, timeline: &Timeline) -> Opt
         return None;
     }
     let receiver = timeline.world().receiver(event.msg_id?)?;
-    let scene = bare_scene(&cx.lesson, cx.step_index(), timeline);
-    Some((receiver, reason.describe(&scene.node(receiver)?.name)))
+    Some((receiver, reason.describe(&cx.name_of(receiver, timeline))))
 }

@@ -7,6 +7,7 @@ use faultline_scene::Tone;
 use faultline_sim::{Action, ActionCounts, Intervention, Lookahead, Moment, Run, Timeline};
 
 use crate::pacing::{Advance, Pacing, Playhead, reading_ms};
+use crate::reasons::SpokenReasons;
 use crate::{Command, WatchReport, Watcher};
 
 /// The maximum number of events to replay after a seek in order to work out which notes are visible.
@@ -117,6 +118,7 @@ pub struct Playback {
     /// The goals and mistakes that are waiting for a verdict.
     pub(crate) unjudged: WatchReport,
     pub(crate) ending: Ending,
+    pub(crate) spoken_reasons: SpokenReasons,
     flow: TimeFlow,
     /// The last known cursor position.
     cursor: u32,
@@ -158,6 +160,7 @@ impl Playback {
             notes,
             unjudged: WatchReport::default(),
             ending: Ending::Plain,
+            spoken_reasons: SpokenReasons::default(),
             flow,
             cursor: timeline.cursor(),
         }

@@ -407,8 +407,14 @@ impl Player {
         let report = run.observe(timeline, is_guided);
         let notes =
             report.notes.iter().map(|&note| run.notes[note].text.clone()).filter(|text| !text.is_empty());
-        let spoken = notes.chain(crate::reasons::announcement(&run.pacing.labels, timeline));
-        self.cx.commands.extend(spoken.map(|text| Command::Show(Feedback::Announcement(text))));
+        self.cx.commands.extend(notes.map(|text| Command::Show(Feedback::Announcement(text))));
+        // The sandbox's caption announces the decisions that matter.
+        if let Some((node, reason)) = run.spoken_reasons.next(&run.pacing.labels, timeline)
+            && (reason.is_refusal || !self.cx.lesson.casting.has_tools)
+        {
+            let speaker = self.cx.name_of(node, timeline);
+            self.cx.show(Feedback::Announcement(format!("{speaker}: {}", reason.text)));
+        }
         self.activity.machine.on_event(report, &mut self.cx, timeline);
         let motion = self.cx.run.as_mut().map_or(Motion::Finish, |run| run.after_event(is_guided));
         self.proceed(motion, timeline)

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultline_course::{Block, Choice, Inline, Prediction, ScriptedRun, Settings, plain_text};
+use faultline_course::{Block, Choice, Inline, ScriptedRun, Settings, plain_text};
 use faultline_i18n::tr;
 use faultline_scene::Target;
 use faultline_sim::Timeline;
@@ -120,8 +120,9 @@ impl<'a> Question<'a> {
         let step = self.cx.step();
         let answer =
             step.prediction.as_ref().zip(self.cx.runner.prediction_answer()).filter(|_| self.is_revealed());
-        let mut sentences =
-            Vec::from_iter(answer.map(|(prediction, answer)| judge(prediction, answer.option as usize)));
+        let mut sentences = Vec::from_iter(
+            answer.map(|(prediction, answer)| judge(&prediction.options, answer.option as usize)),
+        );
         sentences.extend(report.map(plain_text));
         for block in step.explanation.iter().filter(|_| self.shows_explanation()) {
             match block {
@@ -133,12 +134,11 @@ impl<'a> Question<'a> {
     }
 }
 
-fn judge(prediction: &Prediction, chosen: usize) -> String {
-    let Some(choice) = prediction.options.get(chosen).filter(|choice| !choice.correct) else {
+fn judge(options: &[Choice], chosen: usize) -> String {
+    let Some(choice) = options.get(chosen).filter(|choice| !choice.correct) else {
         return tr!("Right.").to_owned();
     };
-    let correct =
-        prediction.options.iter().filter(|option| option.correct).map(|option| plain_text(&option.text));
+    let correct = options.iter().filter(|option| option.correct).map(|option| plain_text(&option.text));
     tr!(
         "Not right. The answer is: {answer}. {feedback}",
         answer = correct.collect::<Vec<_>>().join(&format!(", {} ", tr!("or"))),
@@ -163,9 +163,10 @@ pub(crate) fn return_to_own_run(cx: &mut Context) {
 /// Records and judges an answer, and plays the question's run.
 pub(crate) fn answer_quiz(cx: &mut Context, question: usize, option: usize) -> Result {
     let Some(is_correct) = cx.runner.answer_quiz(question, option) else { return Ok(()) };
-    let verdict = if is_correct { tr!("Right.") } else { tr!("Not right.") };
-    let feedback = plain_text(&cx.runner.lesson().quiz[question].options[option].feedback);
-    cx.show(Feedback::Announcement([verdict, &feedback].join(" ")));
+    let options = &cx.runner.lesson().quiz[question].options;
+    let mut sentences = vec![judge(options, option)];
+    sentences.extend(is_correct.then(|| plain_text(&options[option].feedback)));
+    cx.show(Feedback::Announcement(sentences.join(" ")));
     show_quiz_run(cx, question)
 }
 

@@ -25,12 +25,24 @@ pub(crate) fn at_cursor(labels: &Labels, timeline: &Timeline, start: u32) -> Vec
     decisions.into_iter().map(|(node, decision)| (node, decision.reason.clone())).collect()
 }
 
-/// Returns the reason given at the cursor's event, for a screen reader. In a running system, only refusals interrupt it.
-pub(crate) fn announcement(labels: &Labels, timeline: &Timeline) -> Option<String> {
-    let mut decisions = latest_decisions(labels, timeline).into_iter();
-    let (node, Decision { reason, .. }) = decisions.find(|(_, it)| it.event == timeline.cursor())?;
-    let speaker = timeline.world().cast().name(node);
-    (reason.is_refusal || !labels.is_streaming()).then(|| format!("{speaker}: {}", reason.text))
+/// The reasons that a screen reader has been given since the last move, each as a machine and its rule.
+#[derive(Clone, Default)]
+pub(crate) struct SpokenReasons(Vec<(NodeId, &'static str)>);
+
+impl SpokenReasons {
+    /// Returns the reason to announce for the event at the cursor, and its speaker. A running system repeats itself, so
+    /// there each reason is announced once per move, unless it's a refusal.
+    pub fn next<'t>(&mut self, labels: &Labels, timeline: &'t Timeline) -> Option<(NodeId, &'t Reason)> {
+        let cursor = timeline.cursor();
+        if timeline.action_at(cursor).is_some() && !timeline.is_planned(cursor) {
+            self.0.clear();
+        }
+        let (node, decision) =
+            latest_decisions(labels, timeline).into_iter().find(|(_, it)| it.event == cursor)?;
+        let is_new = !self.0.contains(&(node, decision.rule));
+        self.0.extend(is_new.then_some((node, decision.rule)));
+        (is_new || decision.reason.is_refusal || !labels.is_streaming()).then_some((node, &decision.reason))
+    }
 }
 
 /// Returns each machine's latest decision among those that the lesson shows.

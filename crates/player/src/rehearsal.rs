@@ -282,6 +282,8 @@ pub struct Driver {
     pub conclusions: Vec<String>,
     /// The texts of all [`Feedback::Remark`] so far.
     pub remarks: Vec<String>,
+    /// The texts of all [`Feedback::Announcement`] so far.
+    pub announcements: Vec<String>,
     labels: Labels,
     pub rehearsal: Rehearsal,
     /// The run that is being recorded.
@@ -328,6 +330,7 @@ impl Driver {
             elapsed_ms: 0.0,
             conclusions: vec![],
             remarks: vec![],
+            announcements: vec![],
             labels: lesson.labels_at(step),
             rehearsal: Rehearsal::default(),
             run: None,
@@ -397,6 +400,7 @@ impl Driver {
                 Command::Forget(position) => self.timeline.forget_before(position),
                 Command::Show(Feedback::Remark(_, text)) => self.remarks.push(text),
                 Command::Show(Feedback::SideEffect(text)) => self.remarks.push(text.to_owned()),
+                Command::Show(Feedback::Announcement(text)) => self.announcements.push(text),
                 Command::Show(Feedback::Verdict(text)) => self.conclusions.push(text),
                 Command::Show(Feedback::Error(error)) => return Err(error),
                 Command::Show(_) => {}

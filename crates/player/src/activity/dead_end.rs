@@ -4,9 +4,10 @@
 //! so the news waits until the learner has had the chance to see the consequence.
 
 use faultline_i18n::tr;
-use faultline_sim::Timeline;
+use faultline_sim::{AnyWorld, Timeline};
 
 use crate::context::Context;
+use crate::futile::futility;
 use crate::moves::Move;
 
 /// The number of further moves that the learner makes in a dead end before they're told.
@@ -21,9 +22,11 @@ pub(super) struct DeadEnd {
 }
 
 impl DeadEnd {
-    /// Returns `true` if it's time to tell a learner who has made `made` moves, and can choose among `moves`.
-    pub fn is_due(&self, made: usize, moves: &[Move]) -> bool {
-        made > self.fatal_move + GRACE_MOVES || moves.iter().all(|it| it.open.gesture.undoes_fault())
+    /// Returns `true` if it's time to tell a learner who has made `made` moves, and can choose among `moves` in `world`.
+    pub fn is_due(&self, made: usize, moves: &[Move], world: &dyn AnyWorld) -> bool {
+        let shows_nothing =
+            |it: &Move| it.open.gesture.undoes_fault() || futility(it.open.gesture, world).is_some();
+        made > self.fatal_move + GRACE_MOVES || moves.iter().all(shows_nothing)
     }
 }
 

@@ -297,7 +297,7 @@ impl DesignState {
             cx.runner.record_failure();
             self.phase = DesignPhase::Diagnosing;
             match self.failure() {
-                Some(_) => self.say(remark(tr!("Which rule failed?"), tr!("Tap it.")), cx),
+                Some(_) => self.say(remark(tr!("Which rule failed?"), tr!("Tap one of yours.")), cx),
                 None => self.explain(tr!("The gremlin wins."), cx),
             }
         } else if is_last {

@@ -21,7 +21,7 @@ use crate::moves::move_keys;
 use crate::playback::{Animation, jump_to};
 use crate::prepare::run_setup;
 use crate::runner::Phase;
-use crate::staging::{bare_scene, report_outage};
+use crate::staging::report_outage;
 use crate::{AttemptInput, Command, Feedback, Input, PlaygroundInput, Result, RunId, WatchReport};
 
 /// The number of events that a playground can always rewind: a few minutes of the busiest one.
@@ -101,9 +101,7 @@ impl PlaygroundState {
         // A script such as `heal` fails if it has nothing to change.
         if self.control_value(control, timeline) != Some(value) {
             if let Some(id) = crashed_recipient(&script, timeline.world()) {
-                let scene = bare_scene(&cx.lesson, cx.step_index(), timeline);
-                let node = scene.node(id).map_or(timeline.world().cast().name(id), |it| it.name.as_str());
-                cx.show(Feedback::Remark(None, tr!("{node} is down")));
+                cx.show(Feedback::Remark(None, tr!("{node} is down", node = cx.name_of(id, timeline))));
                 return;
             }
             self.changes.retain(|change| change.since <= timeline.cursor());
@@ -143,7 +141,7 @@ impl PlaygroundState {
         let keeps_settings = !cx.lesson.is_outage() && !self.dares.needs_reset(cx);
         // A demonstration's cursor isn't a position in the learner's run.
         let position = if cx.shows_attempt() { timeline.cursor() } else { u32::MAX };
-        let (mut kept, mut has_dropped) = (vec![], false);
+        let (mut kept, mut dropped) = (vec![], vec![]);
         for (control, definition) in self.controls().iter().enumerate() {
             let Some(value) = self.value_at(control, position).filter(|it| *it != definition.start) else {
                 continue;
@@ -151,13 +149,14 @@ impl PlaygroundState {
             if keeps_settings && definition.script(value).is_some_and(|script| is_setting(&script)) {
                 kept.push(Change { since: 0, control, value });
             } else {
-                has_dropped = true;
+                dropped.push(definition.label.clone());
             }
         }
         self.begin(kept, cx)?;
         cx.commands.extend(self.autoplay());
-        if has_dropped {
-            cx.show(Feedback::SideEffect(tr!("Some settings were reset too")));
+        cx.show(Feedback::Announcement(tr!("Back at the start.").to_owned()));
+        if !dropped.is_empty() {
+            cx.show(Feedback::Remark(None, tr!("Also reset: {settings}", settings = dropped.join(", "))));
         }
         Ok(())
     }

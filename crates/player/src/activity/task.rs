@@ -394,13 +394,15 @@ impl TaskState {
 
     fn undo(&mut self, cx: &mut Context, timeline: &Timeline) {
         let Some(run) = &mut cx.run else { return };
-        let before_move = self.made.pop().map(|(_, before)| before);
+        let (undone, before_move) = self.made.pop().unzip();
         let Some(length) = before_move.or_else(|| Some(run.undo_point(timeline)?.0)) else { return };
         let earlier = run.truncate(timeline, length);
         self.comment = None;
         self.await_move(cx, &earlier);
         cx.commands.push(Command::Load(Box::new(earlier)));
-        cx.show(Feedback::Announcement(tr!("Undone.").to_owned()));
+        let text =
+            undone.map_or_else(|| tr!("Undone.").to_owned(), |it| tr!("Undone: {label}", label = it.label));
+        cx.show(Feedback::Announcement(text));
     }
 
     /// Gives the verdict on the move that has just played out.
@@ -420,7 +422,12 @@ impl TaskState {
             return self.await_move(cx, timeline);
         }
         if !goals.is_empty() {
-            cx.show(Feedback::Verdict(tr!("Done. {verdict}", verdict = Question { cx }.verdict(None))));
+            let verdict = Question { cx }.verdict(None);
+            let text = match cx.runner.prediction_answer() {
+                Some(_) => tr!("Done. Your prediction: {verdict}"),
+                None => tr!("Done. {verdict}"),
+            };
+            cx.show(Feedback::Verdict(text));
             if cx.runner.phase() == Phase::Done {
                 return self.announce_win(cx, timeline);
             }
@@ -483,7 +490,7 @@ impl TaskState {
         };
         let dead_end = DeadEnd { fatal_move: fatal.0, explanation };
         if self.dead_end.is_none() {
-            let is_due = self.comment.is_none() && dead_end.is_due(self.made.len(), moves);
+            let is_due = self.comment.is_none() && dead_end.is_due(self.made.len(), moves, timeline.world());
             if !self.hints.was_asked() && !is_due {
                 return;
             }
@@ -512,7 +519,10 @@ impl Machine for TaskState {
 
     fn update(&mut self, input: Input, cx: &mut Context, timeline: &Timeline) -> Result {
         match input {
-            Input::Attempt(AttemptInput::Reset) => self.begin(cx)?,
+            Input::Attempt(AttemptInput::Reset) => {
+                self.begin(cx)?;
+                cx.show(Feedback::Announcement(tr!("Back at the start.").to_owned()));
+            }
             Input::Attempt(AttemptInput::Hint) => {
                 self.hints.reveal(cx);
                 self.reveal_dead_end(cx, timeline);

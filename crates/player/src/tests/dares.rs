@@ -106,7 +106,7 @@ fn reset_keeps_settings_but_does_not_repeat_actions() {
     (0..2).for_each(|_| driver.send(AttemptInput::Reset).unwrap());
     assert_eq!(control_values(&driver), [1, 0]);
     assert_eq!(driver.timeline.world().knob("heartbeat"), heartbeat);
-    assert_eq!(driver.remarks, ["Some settings were reset too"]);
+    assert_eq!(driver.remarks, ["Also reset: X"]);
     assert!(!driver.is_playing && !driver.player.has_acted(&driver.timeline));
 }
 

@@ -2,12 +2,12 @@
 
 use faultline_course::moves::Spent;
 use faultline_model::NodeId;
-use faultline_scene::{Gesture, Target, Travel};
+use faultline_scene::{Canvas, Gesture, Target, Travel, Window};
 
 use super::hands::handle;
 use super::remote::find;
 use crate::rehearsal::Driver;
-use crate::{AttemptInput, Touch};
+use crate::{AttemptInput, Command, Touch};
 
 /// Makes moves in the task of a step, which is counted from 1.
 fn attempt(slug: &str, step: usize, moves: &str) -> Driver {
@@ -142,4 +142,65 @@ fn a_message_that_can_be_caught_stays_on_screen() {
     let is_ack_moving = |driver: &Driver| driver.scene().messages.iter().any(|it| it.is_reply);
     let frames = (0..80).filter(|_| driver.tick(50.0).is_ok() && is_ack_moving(&driver)).count();
     assert!(frames * 50 >= 1_500, "its latency is 900 ms, and it took {frames} frames");
+}
+
+#[test]
+fn undo_and_reset_are_announced() {
+    let mut driver = attempt("caching", 2, "ask");
+    driver.send(AttemptInput::Undo).unwrap();
+    assert_eq!(driver.announcements.last().unwrap(), "Undone: Refresh");
+    driver.send(AttemptInput::Reset).unwrap();
+    assert_eq!(driver.announcements.last().unwrap(), "Back at the start.");
+}
+
+/// Opens the playground of a lesson.
+fn playground(slug: &str) -> Driver {
+    let lesson = find(slug);
+    Driver::new(lesson, lesson.steps.len() - 1).unwrap()
+}
+
+/// Performs a script, and then lets `seconds` of screen time pass.
+fn perform(driver: &mut Driver, script: &[&str], seconds: u32) {
+    driver.execute(script.iter().map(|&line| Command::Perform(line.to_owned())).collect()).unwrap();
+    (0..seconds * 10).for_each(|_| driver.tick(100.0).unwrap());
+}
+
+#[test]
+fn a_playground_announces_each_decision_once_per_move() {
+    let mut driver = playground("primary-backup");
+    perform(&mut driver, &["crash North"], 30);
+    let claims = driver.announcements.iter().filter(|it| it.starts_with("South: My claim won"));
+    assert_eq!(claims.count(), 1, "{:?}", driver.announcements);
+    let mut driver = playground("replication-lag");
+    perform(&mut driver, &["invoke Ana read k1 at Lima"], 3);
+    perform(&mut driver, &["invoke Ana read k1 at Lima"], 3);
+    assert_eq!(driver.announcements.iter().filter(|it| it.starts_with("Lima: ")).count(), 2);
+}
+
+#[test]
+fn storage_answers_a_write_that_its_resend_has_overtaken() {
+    let mut driver = playground("leases-and-fencing");
+    perform(&mut driver, &["run until in flight A->Storage Write", "catch A->Storage Write"], 0);
+    perform(&mut driver, &["run until in flight Storage->A Written", "deliver A->Storage Write"], 0);
+    assert!(driver.scene().reasons.iter().any(|(_, it)| it.text.starts_with("I already have")));
+}
+
+#[test]
+fn a_link_says_that_it_is_cut_and_what_a_tap_does() {
+    let descriptions = |driver: &Driver| -> Vec<String> {
+        let (staging, scene) = driver.player.staged_scene(&driver.timeline);
+        let frame = staging.still(&scene, Canvas::lesson(Window::new(1366, 650), false));
+        let links = frame.items.into_iter().filter(|it| it.label == "link North to South");
+        links.map(|it| it.description).collect()
+    };
+    assert_eq!(descriptions(&attempt("primary-backup", 4, "")), ["Activate to cut it"]);
+    let cut = attempt("primary-backup", 4, "cut North South");
+    assert_eq!(descriptions(&cut), ["The link is cut. Activate to reconnect it"]);
+}
+
+#[test]
+fn a_failover_that_loses_nothing_is_answered() {
+    let driver = attempt("replication-lag", 6, "deliver Oslo->Rome Replicate; crash Oslo; rome");
+    let task = driver.player.task().unwrap();
+    assert!(task.feedback().is_some() || task.comment().is_some(), "{:?}", task.moves());
 }
