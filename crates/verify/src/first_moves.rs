@@ -70,7 +70,9 @@ fn leads_to_feedback(lesson: &Arc<Lesson>, step: usize, first: &str) -> Result<b
     let mut moves = first.to_owned();
     for _ in 0..MAX_NATURAL_MOVES {
         let result = attempt(lesson, step, &moves)?;
-        let Some(next) = result.remaining.first() else { return Ok(result.mistake.is_some()) };
+        let Some(next) = result.remaining.first().filter(|_| result.mistake.is_none()) else {
+            return Ok(result.mistake.is_some());
+        };
         moves = format!("{moves}\n{next}");
     }
     Ok(false)
