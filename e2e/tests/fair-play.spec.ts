@@ -31,3 +31,19 @@ test('Skip never appears where the main button was', async ({ page, player }) =>
   await player.ready();
   expect((await player.lessonButton('Skip').boundingBox())!.x).toBeGreaterThanOrEqual(main.x + main.width);
 });
+
+test('a short phone shows all three repairs @phone', async ({ page, player }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await player.openLesson('leases-and-fencing', '?step=4');
+  await player.leaveIntro();
+  await expect(player.option('Reject a token lower than one already seen')).toBeInViewport({ ratio: 0.95 });
+});
+
+test('a running playground announces an outcome that has new words', async ({ player }) => {
+  await player.openLesson('primary-backup', '?step=7');
+  const before = await player.outcome.textContent();
+  await player.handle('Crash North').press('Enter');
+  await expect(player.outcome).not.toHaveText(before!);
+  await expect(player.outcome).not.toHaveAttribute('aria-live', 'off');
+  await expect(player.link('Ana', 'South')).toHaveAttribute('aria-description', 'Activate to cut it');
+});
