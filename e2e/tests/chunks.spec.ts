@@ -154,7 +154,7 @@ test.describe('on a touch screen', () => {
     const release = await openWithout(page, EXTRAS, 'idempotency-keys', 3);
     await player.tap(player.handle('Pay $30'));
     await player.finishRun();
-    const request = player.handle(/^(?!Drop ).* from Phone to Bank/);
+    const request = player.handle(/^(?!Drop ).* from Ana to Bank/);
     const miss = await request.evaluate((message) => {
       const { x, y, width, height } = message.getBoundingClientRect();
       const around = [...Array(12).keys()].map((hour) => (hour * Math.PI) / 6)

@@ -29,7 +29,7 @@ async function tapAll(player: Player, targets: Locator[]) {
   }
 }
 
-const request = (player: Player) => player.handle(/^(?!Drop ).* from Phone to Bank/).last();
+const request = (player: Player) => player.handle(/^(?!Drop ).* from Ana to Bank/).last();
 
 test.beforeEach(({ page }) => page.emulateMedia({ reducedMotion: 'reduce' }));
 
@@ -39,7 +39,7 @@ test('a task is won with taps, and the attack replays against each repair', { ta
   // This differs from the lesson's solution, which times out before delivering anything.
   await tapAll(player, [player.handle('Pay $30'), request(player)]);
   await expectAccessible(page, 'a task');
-  await tapAll(player, [player.handle('Time out Phone'), request(player)]);
+  await tapAll(player, [player.handle('Time out Ana'), request(player)]);
   await player.expectTone('bad');
   await expect(player.lesson.getByText('You did it in 4 moves, the fewest possible.')).toBeVisible();
 
@@ -85,7 +85,7 @@ test('a waiting message is dropped by its cross or by a flick, and a refusal say
   await player.openLesson('idempotency-keys', '?step=5');
   await tapAll(player, [player.handle('Pay $30'), player.handle(/^Drop /)]);
   await expect(request(player)).toHaveCount(0);
-  await tapAll(player, [player.handle('Time out Phone')]);
+  await tapAll(player, [player.handle('Time out Ana')]);
   await expect(player.handle(/^Drop /), 'the budget is spent').toHaveCount(0);
 
   const flick = async () => {

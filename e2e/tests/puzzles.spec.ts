@@ -8,7 +8,7 @@ const FIRST = 'puzzles/charge-her-twice/';
 const stars = (page: Page, within: string) => page.locator(within).getByRole('img', { name: /of 3 stars$/ });
 
 async function winAtPar(player: Player) {
-  const request = player.handle(/^(?!Drop ).* from Phone to Bank/).first();
+  const request = player.handle(/^(?!Drop ).* from Ana to Bank/).first();
   for (const handle of [player.handle('Pay $30'), player.handle(/^Time out /), request, request]) {
     await handle.press('Enter');
     await player.finishRun();
