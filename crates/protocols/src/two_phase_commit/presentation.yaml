@@ -117,6 +117,6 @@ sandbox:
       dare: ask-a-friend
       until: run 220ms
     - title: A bank that guesses
-      about: Bo’s bank has missed the commit, and it aborts when in doubt. Watch the total.
+      about: Bo’s bank has missed the abort, and it commits when in doubt. Watch the total.
       dare: tear
       until: run 220ms
