@@ -1,15 +1,16 @@
 // The page's part in honoring a move: limits, slow motion, focus and the place of Skip.
 import { expect, test } from '../pages/fixtures';
 
-test('a failed attempt shows its limits, and Reset returns the focus to the stage', async ({ page, player }) => {
+test('a failed attempt shows its limits, and Reset returns the focus to the stage @desktop @phone', async ({ page, player }) => {
   await page.goto('lesson/caching/?step=2');
   await player.ready();
+  await player.leaveIntro();
   for (let tap = 0; tap < 3; tap++) {
     await player.handle('Refresh').click();
     await player.finishRun();
   }
   await expect(player.lesson).toContainText('Not quite');
-  await expect(player.lesson).toContainText('Refresh × 3');
+  await expect(player.lesson.getByText('Refresh × 3')).toBeVisible();
   await expect(player.handle('Goal!')).toBeVisible();
   await player.primaryButton.press('Enter');
   await expect(player.stage.locator(':focus')).toHaveCount(1);

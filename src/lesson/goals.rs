@@ -137,7 +137,9 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
             let pill = |(text, is_spent): (String, bool)| view! { " "<b class:request=is_request class:spent=is_spent>{text}</b> };
             limits.into_iter().map(pill).collect_view()
         };
-        Some(view! { <p class="budget">{tr!("Left:")}{pills(faults, false)}{pills(requests, true)}</p> })
+        Some(
+            view! { <p class="budget"><span>{tr!("Left:")}{pills(faults, false)}{pills(requests, true)}</span></p> },
+        )
     };
     let dead_end = move || {
         let back = move |event| {

@@ -31,7 +31,7 @@ pub struct PlaybackState {
     controller: Controller,
     is_playing: RwSignal<bool>,
     speed: RwSignal<Speed>,
-    is_slowed: StoredValue<bool>,
+    is_aiming: StoredValue<bool>,
     /// The revision of the events that [`Playback::walk_through`] was called for.
     walked_revision: StoredValue<Option<u64>>,
     reduces_motion: Signal<bool>,
@@ -51,7 +51,7 @@ impl Playback {
             controller: use_controller(),
             is_playing: RwSignal::new(false),
             speed: RwSignal::new(Speed::default()),
-            is_slowed: StoredValue::new(false),
+            is_aiming: StoredValue::new(false),
             walked_revision: StoredValue::new(None),
             reduces_motion: use_media_query("(prefers-reduced-motion: reduce)"),
             time_skip_label: RwSignal::new(None),
@@ -72,8 +72,8 @@ impl Playback {
     }
 
     /// Slows playback at any speed, so that the learner can aim at a message.
-    pub fn set_slowed(self, is_slowed: bool) {
-        self.is_slowed.set_value(is_slowed);
+    pub fn set_aiming(self, is_aiming: bool) {
+        self.is_aiming.set_value(is_aiming);
     }
 
     /// Returns `true` if the user's system requests reduced motion. Playback then jumps from event to event.

@@ -92,9 +92,9 @@ impl Tools {
         effect(move |_| {
             let is_aiming = tools.active() == Some(Tool::Drop)
                 && tools.with_toolbox(|toolbox| toolbox.droppable().any(|it| !it.held)) == Some(true);
-            tools.playback.set_slowed(is_aiming);
+            tools.playback.set_aiming(is_aiming);
         });
-        on_cleanup(move || tools.playback.set_slowed(false));
+        on_cleanup(move || tools.playback.set_aiming(false));
         effect(move |_| tools.release_hold());
         tools
     }

@@ -76,15 +76,24 @@ fn outdated_message(world: &dyn AnyWorld) -> Option<MsgId> {
         .find_map(|message| (message.epoch? < world.node(message.to.node)?.epoch?).then_some(message.msg_id))
 }
 
-/// Returns the drops of the messages that wait between two sides, which a cut takes with it.
-fn losses_between(sides: &[Vec<NodeId>], world: &dyn AnyWorld) -> Vec<Action> {
-    let crosses =
-        |it: &PendingMessage| sides.iter().all(|side| side.contains(&it.from) || side.contains(&it.to));
-    messages(world)
-        .into_iter()
-        .filter(|it| it.is_caught && crosses(it))
-        .map(|it| Action::Drop(it.id))
-        .collect()
+/// Returns `true` if `action` cuts the link between two nodes, in either direction.
+pub fn separates(action: &Action, a: NodeId, b: NodeId) -> bool {
+    match action {
+        &Action::Cut(from, to) => (from, to) == (a, b) || (from, to) == (b, a),
+        Action::Partition(sides) => {
+            let [own, other] = [a, b].map(|node| sides.iter().position(|side| side.contains(&node)));
+            own.is_some() && other.is_some() && own != other
+        }
+        _ => false,
+    }
+}
+
+/// Adds the drops of the messages that wait on the links that `cuts` cut.
+fn with_losses(mut cuts: Vec<Action>, world: &dyn AnyWorld) -> Vec<Action> {
+    let mut lost = messages(world);
+    lost.retain(|it| it.is_caught && separates(&cuts[0], it.from, it.to));
+    cuts.extend(lost.iter().map(|it| Action::Drop(it.id)));
+    cuts
 }
 
 /// Returns the pending timers of all nodes.
@@ -409,16 +418,9 @@ impl Rules {
             Gesture::Pause(node) => vec![Action::Pause(node)],
             Gesture::Resume(node) => vec![Action::Resume(node)],
             Gesture::Skew(node) => vec![Action::Skew(node, self.clocks[stop])],
-            Gesture::Cut(a, b) => {
-                [vec![Action::Cut(a, b), Action::Cut(b, a)], losses_between(&[vec![a], vec![b]], world)]
-                    .concat()
-            }
+            Gesture::Cut(a, b) => with_losses(vec![Action::Cut(a, b), Action::Cut(b, a)], world),
             Gesture::Reconnect(a, b) => vec![Action::Heal(a, b), Action::Heal(b, a)],
-            Gesture::Partition => {
-                let sides = self.sides(world.cast(), stop);
-                let losses = losses_between(&sides, world);
-                [vec![Action::Partition(sides)], losses].concat()
-            }
+            Gesture::Partition => with_losses(vec![Action::Partition(self.sides(world.cast(), stop))], world),
             Gesture::Heal => vec![Action::HealAll],
         }
     }

@@ -1,6 +1,7 @@
 //! Guided playback of the run on the stage, from its first event to its outcome.
 
 use faultline_catalog as catalog;
+use faultline_course::moves::separates;
 use faultline_course::{Note, Step};
 use faultline_model::{Cast, Time};
 use faultline_scene::Tone;
@@ -348,14 +349,16 @@ impl Playback {
         if self.id != RunId::Attempt || last.after < self.start().max(timeline.start()) {
             return None;
         }
+        let end = cut_that_dropped(timeline, last.after + 1).unwrap_or(last.after + 1);
         // Cutting or healing a link takes one intervention per direction.
-        let is_second_half = match (&last.action, timeline.action_at(last.after)) {
-            (Action::Cut(a, b), Some(Action::Cut(c, d))) | (Action::Heal(a, b), Some(Action::Heal(c, d))) => {
-                (a, b) == (d, c) && last.after > self.start()
+        let is_second_half = match (timeline.action_at(end), timeline.action_at(end - 1)) {
+            (Some(Action::Cut(a, b)), Some(Action::Cut(c, d)))
+            | (Some(Action::Heal(a, b)), Some(Action::Heal(c, d))) => {
+                (a, b) == (d, c) && end - 1 > self.start()
             }
             _ => false,
         };
-        Some((last.after - u32::from(is_second_half), last.at))
+        Some(((end - 1 - u32::from(is_second_half)).max(self.start()), last.at))
     }
 
     /// Follows a copy of the first `length` events of `timeline`, and returns that copy.
@@ -402,4 +405,11 @@ fn hidden_messages_end(timeline: &Timeline) -> u32 {
         }
     }
     timeline.cursor()
+}
+
+/// If event `number` drops a message that was waiting on a link that has just been cut, returns the number of that cut.
+fn cut_that_dropped(timeline: &Timeline, number: u32) -> Option<u32> {
+    let cut = (1..=number).rfind(|&it| !matches!(timeline.action_at(it), Some(Action::Drop(_))))?;
+    let drop = timeline.event(number).filter(|_| cut < number)?;
+    separates(timeline.action_at(cut)?, drop.node, drop.peer?).then_some(cut)
 }

@@ -157,7 +157,7 @@ pub struct Node {
     pub id: NodeId,
     /// The node's name in scripts and arrangements, such as "A1".
     pub key: String,
-    /// What the accessible names of its messages, links and buttons call it: its name or, in the sandbox, its key.
+    /// Its name in the accessible names of its messages, links and buttons. In the sandbox, that's its key.
     pub spoken_name: String,
     /// The node's fixed role in the cast. Nodes with the same one get cards of the same size.
     pub group: &'static str,

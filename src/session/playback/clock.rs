@@ -43,7 +43,7 @@ pub fn start_clock() {
         every_frame(move |delta_ms| {
             let (mut clock, delta_ms) = (clock.borrow_mut(), delta_ms.clamp(0.0, MAX_FRAME_MS));
             let delta_ms =
-                if playback.is_slowed.get_value() { delta_ms * AIMING_SPEED_FACTOR } else { delta_ms };
+                if playback.is_aiming.get_value() { delta_ms * AIMING_SPEED_FACTOR } else { delta_ms };
             match playback.speed() {
                 _ if !playback.is_playing() => {}
                 _ if playback.is_walking() => clock.tick_walk(playback, delta_ms),
@@ -156,13 +156,12 @@ impl Clock {
 
 /// Returns `true` if the event at the cursor breaks something, or undoes that.
 fn is_at_fault(timeline: &Timeline) -> bool {
-    use EventKind::{
-        Crashed, HealedAll, Killed, Lost, Partitioned, Paused, Restarted, RestartedEmpty, Resumed,
-    };
+    use EventKind::*;
     let cursor = timeline.cursor();
     timeline.event(cursor).is_some_and(|event| match event.kind {
         Lost(_) => timeline.action_at(cursor).is_some(),
-        Crashed | Killed | Restarted | RestartedEmpty | Paused | Resumed | Partitioned | HealedAll => true,
+        Crashed | Killed | Restarted | RestartedEmpty | Paused | Resumed => true,
+        Cut | Healed | Partitioned | HealedAll => true,
         _ => false,
     })
 }

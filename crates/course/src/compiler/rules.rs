@@ -22,6 +22,13 @@ impl BlockContext<'_> {
             let message = format!("a step can have at most {} `requests`", Rules::MAX_REQUESTS);
             self.report(self.span_of_key("requests"), message);
         }
+        let is_uneven = |it: &RequestForm| {
+            !it.pool.is_empty()
+                && form.requests.iter().any(|other| other.pool == it.pool && other.times != it.times)
+        };
+        if form.requests.iter().any(is_uneven) {
+            self.report(self.span_of_key("requests"), "the requests in a `pool` need the same `times`");
+        }
         Rules {
             waits: form.waits,
             stalls: form.stalls,

@@ -36,6 +36,8 @@ struct Change {
     since: u32,
     control: usize,
     value: usize,
+    /// The dare that the learner was working on, if that is known.
+    dare: Option<usize>,
 }
 
 /// The state of a playground, apart from its run.
@@ -88,12 +90,12 @@ impl PlaygroundState {
 
     /// Returns the index of the value that a control has at the cursor.
     pub fn control_value(&self, control: usize, timeline: &Timeline) -> Option<usize> {
-        self.value_at(control, timeline.cursor())
+        let change = self.last_change(control, timeline.cursor());
+        Some(change.map_or(self.controls().get(control)?.start, |it| it.value))
     }
 
-    fn value_at(&self, control: usize, position: u32) -> Option<usize> {
-        let change = self.changes.iter().rfind(|it| it.since <= position && it.control == control);
-        Some(change.map_or(self.controls().get(control)?.start, |it| it.value))
+    fn last_change(&self, control: usize, position: u32) -> Option<&Change> {
+        self.changes.iter().rfind(|it| it.since <= position && it.control == control)
     }
 
     fn set(&mut self, control: usize, value: usize, cx: &mut Context, timeline: &Timeline) {
@@ -105,7 +107,8 @@ impl PlaygroundState {
                 return;
             }
             self.changes.retain(|change| change.since <= timeline.cursor());
-            self.changes.push(Change { since: timeline.cursor() + 1, control, value });
+            let dare = Some(self.dares.current());
+            self.changes.push(Change { since: timeline.cursor() + 1, control, value, dare });
             cx.commands.extend(move_keys(&script).into_iter().map(|line| Command::Perform(line.to_owned())));
             let Control { label, values, .. } = &self.controls()[control];
             cx.show(Feedback::Announcement(format!("{label}: {}", values[value].label)));
@@ -135,19 +138,24 @@ impl PlaygroundState {
         Ok(())
     }
 
-    /// Starts over with the learner's settings, unless they are an outage's moves or could spoil a new dare.
+    /// Starts over with the learner's settings, unless they are an outage's moves, or are left over from another dare
+    /// and could spoil this one.
     fn reset(&mut self, cx: &mut Context, timeline: &Timeline) -> Result {
         self.dares.move_on(cx);
-        let keeps_settings = !cx.lesson.is_outage() && !self.dares.needs_reset(cx);
+        let is_leftover = |it: &Change| self.dares.needs_reset(cx) && it.dare != Some(self.dares.current());
         // A demonstration's cursor isn't a position in the learner's run.
         let position = if cx.shows_attempt() { timeline.cursor() } else { u32::MAX };
         let (mut kept, mut dropped) = (vec![], vec![]);
         for (control, definition) in self.controls().iter().enumerate() {
-            let Some(value) = self.value_at(control, position).filter(|it| *it != definition.start) else {
+            let Some(change) = self.last_change(control, position).filter(|it| it.value != definition.start)
+            else {
                 continue;
             };
-            if keeps_settings && definition.script(value).is_some_and(|script| is_setting(&script)) {
-                kept.push(Change { since: 0, control, value });
+            let is_kept = !cx.lesson.is_outage()
+                && !is_leftover(change)
+                && definition.script(change.value).is_some_and(|script| is_setting(&script));
+            if is_kept {
+                kept.push(Change { since: 0, ..*change });
             } else {
                 dropped.push(definition.label.clone());
             }
@@ -369,7 +377,7 @@ fn find_changes(controls: &[Control], mut setup: Timeline, run: &Timeline) -> Ve
                     let since = window[0].after + 1;
                     changes.insert(
                         changes.partition_point(|it| it.since < since),
-                        Change { since, control, value },
+                        Change { since, control, value, dare: None },
                     );
                 }
             }

@@ -10,12 +10,12 @@
 //! but its verdict waits for the last frame. The verdict on a mistake also waits for the messages that would show its
 //! result, and it never takes the learner's remaining moves away.
 
-use faultline_course::moves::{OpenMove, Spent};
+use faultline_course::moves::{OpenMove, Spent, separates};
 use faultline_course::{Inline, Rules, Settings, plain_text};
 use faultline_i18n::tr;
 use faultline_model::NodeId;
 use faultline_scene::{Gesture, Handle, Target};
-use faultline_sim::{EventKind, Timeline};
+use faultline_sim::{Action, EventKind, Timeline};
 
 use super::dead_end::{DeadEnd, describe_dead_end, missing_condition};
 use super::mistakes::Mistakes;
@@ -90,7 +90,7 @@ pub struct TaskState {
     comment: Option<String>,
     /// Whether the queued move was chosen before the last one's verdict, so that the learner hasn't read it.
     is_hasty: bool,
-    /// What a receiver will say about the message that it ignores in the move that is playing.
+    /// The receiver that ignores a message in the move that is playing, and its remark.
     ignored: Option<(NodeId, String)>,
     hints: Hints,
     /// The dead end that the learner has been told about.
@@ -160,20 +160,20 @@ impl TaskState {
         use EventKind::{Delivered, Fired, Invoked, JobFinished, Queued, Synced};
         let end = cx.run.as_ref().and_then(|run| run.end).unwrap_or_default();
         let mut undrawn = (timeline.cursor() + 1..=end).filter_map(|number| timeline.event(number));
-        let sides = match chosen.gesture {
+        let cut = match chosen.gesture {
             Gesture::Crash(node) | Gesture::Reboot(node) | Gesture::Pause(node) | Gesture::Skew(node) => {
                 return undrawn.any(|it| {
                     it.node == node
                         && matches!(it.kind, Delivered | Queued | Fired | Invoked | JobFinished | Synced)
                 });
             }
-            Gesture::Cut(a, b) => vec![vec![a], vec![b]],
-            Gesture::Partition => self.rules.sides(timeline.world().cast(), chosen.stop),
+            Gesture::Cut(a, b) => Action::Cut(a, b),
+            Gesture::Partition => Action::Partition(self.rules.sides(timeline.world().cast(), chosen.stop)),
             _ => return false,
         };
         undrawn.any(|it| {
             matches!(it.kind, Delivered | Queued)
-                && sides.iter().all(|side| side.iter().any(|&node| node == it.node || Some(node) == it.peer))
+                && it.peer.is_some_and(|sender| separates(&cut, sender, it.node))
         })
     }
 
@@ -214,7 +214,7 @@ impl TaskState {
 
     /// Returns the author's comment on a recent mistake, while the attempt goes on.
     pub fn comment(&self) -> Option<&str> {
-        self.comment.as_deref().filter(|_| !self.is_over() && !self.is_won() && !self.hints.was_asked())
+        self.comment.as_deref().filter(|_| !self.is_over() && !self.is_won())
     }
 
     /// Returns the reason why the goal is out of reach, once it's time to say so. The learner can still make moves.
@@ -524,6 +524,7 @@ impl Machine for TaskState {
                 cx.show(Feedback::Announcement(tr!("Back at the start.").to_owned()));
             }
             Input::Attempt(AttemptInput::Hint) => {
+                self.comment = None;
                 self.hints.reveal(cx);
                 self.reveal_dead_end(cx, timeline);
                 if let Some(next) = self.hinted_move() {

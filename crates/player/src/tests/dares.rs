@@ -122,6 +122,16 @@ fn dare_that_needs_a_reset_restores_the_settings_only_once() {
 }
 
 #[test]
+fn dare_that_needs_a_reset_keeps_the_settings_that_were_made_for_it() {
+    let mut driver = with_controls(&LESSON.replace("id: both", "id: both\nreset: true"));
+    driver.send(PlaygroundInput::Set { control: 1, value: 1 }).unwrap();
+    driver.send(PlaygroundInput::Pick(1)).unwrap();
+    driver.send(PlaygroundInput::Set { control: 0, value: 1 }).unwrap();
+    driver.send(AttemptInput::Reset).unwrap();
+    assert_eq!(control_values(&driver), [1, 0]);
+}
+
+#[test]
 fn control_that_invokes_a_crashed_node_keeps_its_value() {
     let control = "controls: [{ label: X, run: invoke S1 write x=$, values: { A: a, B: b } }]\nfaults:";
     let mut driver = open(&LESSON.replace("faults:", control));

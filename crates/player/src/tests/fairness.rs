@@ -204,3 +204,16 @@ fn a_failover_that_loses_nothing_is_answered() {
     let task = driver.player.task().unwrap();
     assert!(task.feedback().is_some() || task.comment().is_some(), "{:?}", task.moves());
 }
+
+#[test]
+fn a_cut_takes_the_messages_that_wait_in_a_paused_playground_and_undo_restores_both() {
+    let mut driver = playground("replication-lag");
+    perform(&mut driver, &["run until in flight Ana->Oslo Write"], 0);
+    driver.is_playing = false;
+    let write = driver.timeline.world().in_flight().into_iter().find(|it| &*it.from.name == "Ana").unwrap();
+    let (ana, oslo, before) = (write.from.node, write.to.node, driver.timeline.digest());
+    driver.send(handle(Gesture::Cut(oslo, ana))).unwrap();
+    assert!(driver.timeline.world().in_flight().iter().all(|it| it.msg_id != write.msg_id));
+    driver.send(AttemptInput::Undo).unwrap();
+    assert_eq!(driver.timeline.digest(), before);
+}

@@ -1,6 +1,6 @@
 //! The moves of a paused playground, in which messages wait for a tap as they do in a task.
 
-use faultline_course::moves::{OpenMove, Spent};
+use faultline_course::moves::{OpenMove, Spent, separates};
 use faultline_course::{FaultMove, Labels, Rules};
 use faultline_model::MsgId;
 use faultline_scene::Gesture;
@@ -29,10 +29,26 @@ pub(super) fn actions(rules: &Rules, labels: &Labels, world: &dyn AnyWorld, chos
         // Without `catch`, messages can't be reordered, and the protocol may rely on that.
         Gesture::Deliver(id) if !allows(rules, FaultMove::Catch) => deliveries_ahead(id, world),
         Gesture::Deliver(_) | Gesture::Request(..) | Gesture::TimeOut(_) => vec![],
-        _ => return rules.actions(world, chosen),
+        _ => return with_waiting_lost(rules.actions(world, chosen), rules, labels, world),
     };
     actions.extend(rules.actions(world, chosen));
     settle(&mut actions, rules, labels, world);
+    actions
+}
+
+/// Adds the drops of the messages that wait on any link that `actions` cut.
+fn with_waiting_lost(
+    mut actions: Vec<Action>,
+    rules: &Rules,
+    labels: &Labels,
+    world: &dyn AnyWorld,
+) -> Vec<Action> {
+    let mut lost = deliverable(world);
+    lost.retain(|it| {
+        let is_cut = actions.iter().any(|action| separates(action, it.from.node, it.to.node));
+        is_cut && is_drawn(it, rules, labels, world)
+    });
+    actions.extend(lost.iter().map(|it| Action::Drop(it.msg_id)));
     actions
 }
 
