@@ -103,6 +103,8 @@ fn build_image(container: &Element, run: Option<&str>) -> Result<SvgImage, JsVal
         root.append_child(&copy)?;
     }
     let svg = web_sys::XmlSerializer::new()?.serialize_to_string(&root)?;
+    // The zero-width spaces that separate a card's texts for assistive technology would get in the way of editing.
+    let svg = svg.replace("\u{200b}</text>", "</text>");
     Ok(SvgImage { svg, width, height })
 }
 
