@@ -37,7 +37,7 @@ test('a copy waits between two logs, and a tap puts it in its slot', async ({ pa
   await player.stage.getByRole('button', { name: /Order milk/ }).click();
   const logs = player.stage.getByRole('img', { name: /^Log/ });
   await expect(logs).toHaveAccessibleName(/milk.*Broker 2: offset 0 tea #1\./);
-  await player.stage.getByRole('button', { name: /^milk from B1 to B2/ }).click();
+  await player.stage.getByRole('button', { name: /^milk from Broker 1 to Broker 2/ }).click();
   await expect(logs).toHaveAccessibleName(/Broker 2: .*offset 1 milk/);
   await expectAccessible(page, 'logs');
 });

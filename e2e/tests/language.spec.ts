@@ -55,7 +55,7 @@ test.describe('in a browser that prefers Spanish', () => {
     await expect(page.getByRole('heading', { name: 'Sin perder nada' })).toBeVisible();
     await expect(page.getByText('aún no está traducida')).toHaveCount(0);
     // The moves refer to nodes that the translation has renamed.
-    for (const name of [/\$30$/, /^Vencer Teléfono$/, / de Teléfono a Banco/, / de Teléfono a Banco/]) {
+    for (const name of [/\$30$/, /^Vencer Ana$/, / de Ana a Banco/, / de Ana a Banco/]) {
       await page.getByRole('button', { name }).first().press('Enter');
       await player.finishRun();
     }

@@ -59,18 +59,21 @@ test('one tap plays the run and shows feedback on the stage and in the text', { 
   expect((await player.status()).answers).toEqual([expect.objectContaining({ step: 1, right: false })]);
 });
 
-test('the outcome banner counts up, and is announced only once it is final', async ({ player }) => {
+test('the outcome banner counts up, and is announced only when its words change', async ({ player }) => {
   const [step] = (await player.fetchLesson('consistent-hashing')).steps;
   await player.openLesson('consistent-hashing');
   const start = (await player.view()).event;
   await expect(player.outcome).toHaveText('20 keys on 4 servers');
-  await expect(player.outcome).toHaveAttribute('aria-live', 'off');
   await player.answerCorrectly(step);
   await expect(player.outcome).toHaveText(/^16\s*of 20 keys had to move/);
   await player.expectTone('bad');
   await expect(player.outcome).not.toHaveAttribute('aria-live');
   await player.call('seek', { event: (await player.view()).event - 1 });
   await expect(player.outcome).toHaveText(/^1\d\s*of 20 keys have moved/);
+  await expect(player.outcome).not.toHaveAttribute('aria-live');
+  const counted = await player.outcome.textContent();
+  while ((await player.outcome.textContent()) === counted) await player.call('step', -1);
+  await expect(player.outcome).toHaveText(/of 20 keys have moved/);
   await expect(player.outcome).toHaveAttribute('aria-live', 'off');
   await player.call('seek', { event: start });
   await expect(player.outcome, 'the banner follows the timeline').toHaveText('20 keys on 4 servers');

@@ -61,7 +61,7 @@ test('a multi-tier service can be configured, measured and crashed in the sandbo
   expect((await player.view()).nodes.find((node) => node.id === 'db')!.status).toBe('down');
 });
 
-test('a tap freezes a server immediately', async ({ page, player }) => {
+test('a server’s Pause button freezes it immediately', async ({ page, player }) => {
   await page.clock.install();
   const { steps } = await player.fetchLesson('tail-latency');
   await player.openLesson('tail-latency', `?step=${steps.findLastIndex((step) => step.playground) + 1}`);
@@ -69,7 +69,7 @@ test('a tap freezes a server immediately', async ({ page, player }) => {
   // Pausing both replicas defeats the hedged request. Time stands still meanwhile, because pausing one wins another dare.
   await page.clock.pauseAt(Date.now() + 3_600_000);
   for (const server of ['server-1', 'server-2']) {
-    await player.node(server).click();
+    await player.handle(server.replace('server-', 'Pause Server ')).click();
     expect((await player.view()).nodes.find((node) => node.id === server)!.status).toBe('paused');
   }
   await page.clock.resume();

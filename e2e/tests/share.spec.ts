@@ -114,6 +114,8 @@ for (const path of ['lesson/message-loss/?step=3', 'embed/message-loss/?step=3']
     await player.ready();
     const { link, state } = await share(player);
     await turnPage(page.mainFrame());
+    // The address follows the step, except after another link. Put it back, so that opening this one doesn't reload the page.
+    await page.evaluate((link) => history.replaceState(null, '', location.pathname + new URL(link).search), link);
     await page.evaluate((link) => (location.hash = new URL(link).hash), link);
     await expect.poll(() => sharedState(player)).toEqual(state);
 
