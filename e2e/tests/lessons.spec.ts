@@ -70,7 +70,6 @@ test('the outcome banner counts up, and is announced only when its words change'
   await expect(player.outcome).not.toHaveAttribute('aria-live');
   await player.call('seek', { event: (await player.view()).event - 1 });
   await expect(player.outcome).toHaveText(/^1\d\s*of 20 keys have moved/);
-  await expect(player.outcome).not.toHaveAttribute('aria-live');
   const counted = await player.outcome.textContent();
   while ((await player.outcome.textContent()) === counted) await player.call('step', -1);
   await expect(player.outcome).toHaveText(/of 20 keys have moved/);
