@@ -71,7 +71,7 @@ test('the outcome banner counts up, and is announced only when its words change'
   await player.call('seek', { event: (await player.view()).event - 1 });
   await expect(player.outcome).toHaveText(/^1\d\s*of 20 keys have moved/);
   const counted = await player.outcome.textContent();
-  while ((await player.outcome.textContent()) === counted) await player.call('step', -1);
+  while ((await player.outcome.textContent()) === counted) await player.call('seek', { event: (await player.view()).event - 1 });
   await expect(player.outcome).toHaveText(/of 20 keys have moved/);
   await expect(player.outcome).toHaveAttribute('aria-live', 'off');
   await player.call('seek', { event: start });
